@@ -64,6 +64,9 @@ async fn mount() {
     // Otherwise the page would restore the previous test's run.
     let storage = web_sys::window().and_then(|window| window.session_storage().ok().flatten());
     storage.expect("the tab has a memory").clear().expect("it can be cleared");
+    // These tests are about the stage.
+    let history = web_sys::window().and_then(|window| window.history().ok()).expect("a history");
+    history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some("?view=stage")).expect("the address changes");
     replicarium::app::mount();
     find("[data-testid='server-S1']").await;
     // The default scenario has a workload. These tests need an idle cluster.

@@ -108,7 +108,7 @@ await take("lesson", { width: 1100, height: 620 }, async (page) => {
 
 await take("lab", { width: 1200, height: 800 }, async (page) => {
   await page.goto(`${site}?lab`);
-  await page.getByTestId("ledger-row-draft.txt").waitFor();
+  await page.getByTestId("tally-draft.txt").waitFor();
   await page.getByTestId("opening-bar").waitFor({ state: "detached" });
   await page.getByTestId("server-S3").waitFor();
 });

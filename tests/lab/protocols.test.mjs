@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { DESKTOP, PHONE, withLab } from "../site/lab.mjs";
+import { DESKTOP, PHONE, withDefaultView, withLab } from "../site/lab.mjs";
 import { clickInBar, write } from "./actions.mjs";
 import { IDLE } from "./engine.mjs";
 
@@ -32,7 +32,7 @@ test("quorums have brackets, and erasure codes their shards and file", () => wit
   await lab.assertAccessible();
 }));
 
-test("a new cluster starts empty, shows its files and survives a reload", () => withLab(DESKTOP, "#/lab", async (lab) => {
+test("a new cluster starts empty, shows its files and survives a reload", () => withLab(withDefaultView(DESKTOP), "#/lab", async (lab) => {
   await lab.locate(".page:has([data-testid=stage]):not(:has(.toast))");
   await clickInBar(lab, "new-cluster");
   await lab.select("cluster-software", "raft");

@@ -21,8 +21,23 @@ export const HOME = site.origin + SUB_PATH;
 /** Without the query, each browser would get a random variant of the exercise. */
 export const exercise = (path) => `?variant=first#/course/${path}`;
 
-/** Runs a journey in a new window. The console must have no errors or warnings, even as the page closes. */
-export async function withLab({ width, height, mobile = false, colorScheme = "light" }, address, journey) {
+/** A whole address that asks for a view of the lab. With `null`, the lab chooses. */
+export function inView(view, address) {
+  const url = new URL(address, HOME);
+  if (view) {
+    url.search += `${url.search ? "&" : ""}view=${view}`;
+  }
+  return url.href;
+}
+
+/** A screen on which the lab opens as it does for a visitor. */
+export const withDefaultView = (screen) => ({ ...screen, view: null });
+
+/**
+ * Runs a journey in a new window, on the stage unless the screen has another `view`. The console must have no errors or
+ * warnings, even as the page closes.
+ */
+export async function withLab({ width, height, mobile = false, colorScheme = "light", view = "stage" }, address, journey) {
   const page = await visit("about:blank", { width, height });
   try {
     // The offline worker would fetch and store the whole site for each test.
@@ -30,7 +45,7 @@ export async function withLab({ width, height, mobile = false, colorScheme = "li
     await page.emulateMedia({ colorScheme });
     const lab = new Lab(page, await page.context().newCDPSession(page));
     await lab.devtools.send("Emulation.setDeviceMetricsOverride", { width, height, mobile, deviceScaleFactor: 1 });
-    await page.goto(HOME + address);
+    await page.goto(inView(view, address));
     await page.waitForFunction(() => document.querySelector("#app > :not(.shell), [data-testid=opening]"), null, { polling: 50 });
     await lab.waitWhileOpening();
     await journey(lab);

@@ -51,7 +51,7 @@ test("it works without a network after a visit, and follows an update at once", 
 
   await site.close();
   await window.reload();
-  await within(window)("ledger-row-draft.txt").or(within(window)("play")).first().waitFor();
+  await within(window)("play").waitFor();
   assert.equal(await versionOf(window), NEXT);
   assert.match(await text(), /# new/);
   // A lesson that was never opened.

@@ -73,8 +73,7 @@ test("the front page reloads its run, and starts over if that run always panics"
 
 test("the lab reloads its run, and keeps it under Your runs after starting over", async (context) => {
   const page = await open(context, "?lab");
-  await page.getByTestId("server-S1").click();
-  await page.getByTestId("action-kill").click();
+  await page.getByTestId("button-S1").click();
   await until(() => page.evaluate(() => sessionStorage.getItem("replicarium-runs")), "the run is saved");
   await panicInLab(page);
   await loadWith(page, "Reload");

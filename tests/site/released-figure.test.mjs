@@ -242,7 +242,7 @@ const VIEWS = {
   front: "#front [data-testid=stage]",
   table: "#front .board",
   gallery: "#front .gallery",
-  lab: "#app [data-testid=log]",
+  lab: "#app [data-testid=view-spacetime]",
   map: "#app [data-testid=course]",
   exercise: "#app [data-testid=exercise]",
   "student ID": "#app [data-testid=student-id]",

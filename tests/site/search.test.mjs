@@ -124,6 +124,7 @@ test("a figure with only that button tells a find, and goes back to its own run"
 test("the lab opens a find as a branch, with its steps", async () => {
   const page = await open("#/example/ack-none");
   await page.getByTestId("open-lab").click();
+  await page.getByTestId("details-toggle").click();
   await page.getByTestId("tab-audit").click();
   await page.getByTestId("search").click();
   await page.getByTestId("search-watch").click(SLOW);

@@ -6,6 +6,7 @@
 //! - `monitor` follows the current run, and keeps its snapshot, log and track.
 //! - `restart` and `opening` choose another run, and open it in the background.
 //! - `saved_runs`, `import` and `export` store runs in the browser, read the user's files, and write files.
+//! - `backup` makes and restores the table's backup.
 //! - `analyses` runs the audit and *why*.
 //! - `stage`, `spacetime`, `panes`, `card` and `policy` show the cluster, the diagram, the sidebar, the story and the
 //!   policy editor.
@@ -19,6 +20,7 @@
 
 mod act;
 mod analyses;
+mod backup;
 mod browser;
 mod card;
 mod compare;

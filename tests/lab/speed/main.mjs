@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { until, visit } from "../../site/browser.mjs";
-import { DESKTOP, HOME } from "../../site/lab.mjs";
+import { DESKTOP, inView } from "../../site/lab.mjs";
 import { ask } from "../engine.mjs";
 import { DEFAULT_LAB } from "../samples.mjs";
 import { framesBetween, percentile } from "./frames.mjs";
@@ -37,7 +37,7 @@ async function withTrace(address, benchmark) {
   const browser = page.context().browser();
   const devtools = await page.context().newCDPSession(page);
   await page.addInitScript(captureMemory);
-  await page.goto(HOME + address);
+  await page.goto(inView("stage", address));
   await page.waitForFunction(() => document.querySelector("[data-testid=stage]"), null, WHILE_OPENING);
   await devtools.send("Performance.enable");
   await browser.startTracing(page, { categories: ["devtools.timeline"] });

@@ -20,8 +20,10 @@ pub(crate) mod spacetime;
 use replicarium_consistency::formats::HistoryFile;
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::{Command, ServerStatus, View};
+use replicarium_player::table::backup::{BackupQuestion, BackupTask};
 use replicarium_player::view::search::Searched;
 use replicarium_player::view::share;
+use replicarium_player::view::table::Offered;
 use replicarium_session::Session;
 
 pub(crate) use self::analysis::AnalysisAct;
@@ -103,6 +105,7 @@ pub(crate) enum Dialog {
     Write(Draft),
     /// A server's copy of a file, from the table.
     Copy(ServerId, FileId),
+    Backup(BackupQuestion),
     NewCluster,
     Share {
         page: share::Page,
@@ -164,6 +167,9 @@ pub(crate) enum Act {
     Overwrite(FileId),
     /// An action in the dialog of a copy.
     OnFile(replicarium_player::action::Action),
+    Backup(BackupTask),
+    /// Follows the table's advice.
+    Follow(Offered),
     /// Shows a toast.
     Notify(String),
     /// Stores some bytes as a file on every server.

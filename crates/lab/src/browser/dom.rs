@@ -30,6 +30,12 @@ pub(crate) fn page_address() -> String {
     format!("{}{}{}", part(location.origin()), part(location.pathname()), part(location.search()))
 }
 
+/// A parameter of the page's address, unless it is empty.
+pub(crate) fn parameter(name: &str) -> Option<String> {
+    let page = web_sys::Url::new(&window()?.location().href().ok()?).ok()?;
+    page.search_params().get(name).filter(|value| !value.trim().is_empty())
+}
+
 /// The fragment of the page's address, without `#`.
 pub(crate) fn fragment() -> String {
     window()

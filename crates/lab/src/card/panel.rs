@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use replicarium_player::table::is_free_play;
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use yew::prelude::*;
@@ -28,8 +27,7 @@ impl StoryPanel {
     pub(crate) fn new(session: &Session, out: &mut Effects) -> Self {
         let scenario = Arc::clone(session.scenario());
         let story = design::story(&scenario);
-        out.push(Effect::PreferTable(story.is_none()));
-        out.push(Effect::FoldSidebar(is_free_play(&scenario)));
+        out.push(Effect::ChooseView);
         Self { software: Software::of(&scenario), story, scenario, attempts: Attempts::new(session) }
     }
 
@@ -40,8 +38,7 @@ impl StoryPanel {
         self.story = design::story(scenario);
         // The user's choice of a view holds through reruns of the same scenario.
         if scenario.source != self.scenario.source {
-            out.push(Effect::PreferTable(self.story.is_none()));
-            out.push(Effect::FoldSidebar(is_free_play(scenario)));
+            out.push(Effect::ChooseView);
         }
         self.scenario = Arc::clone(scenario);
         self.attempts.begin(session);
@@ -65,6 +62,11 @@ impl StoryPanel {
     /// A real database's timeouts are seconds, which would take minutes in slow motion.
     pub(crate) fn initial_speed(&self) -> usize {
         if matches!(self.software, Software::Database(_)) { REAL_TIME } else { DEFAULT_SPEED }
+    }
+
+    /// Whether the cluster is the one that an author has written about.
+    pub(crate) fn is_authored(&self) -> bool {
+        self.story.is_some() && !self.is_outdated()
     }
 
     /// Whether the scenario's own texts are about another cluster, and have been replaced.

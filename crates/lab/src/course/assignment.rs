@@ -1,23 +1,17 @@
 //! Which variant a student starts with: a random one, the first one, or the one that an assignment gives to their ID.
 
 use replicarium_course::{Exercise, assigned_seed};
-use web_sys::{HtmlInputElement, Url};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::act::course::CourseAct;
-use crate::browser::dom;
+use crate::browser::dom::{self, parameter};
 use crate::course::progress::ExerciseProgress;
 
 /// Random seeds are below this, so that one can be read aloud.
 const SEEDS: f64 = 100_000.0;
 const ID_LIMIT_CHARACTERS: usize = 80;
-
-/// A parameter of the page's address, unless it is empty.
-pub(super) fn parameter(name: &str) -> Option<String> {
-    let page = Url::new(&dom::window()?.location().href().ok()?).ok()?;
-    page.search_params().get(name).filter(|value| !value.trim().is_empty())
-}
 
 /// The key in `?assignment=KEY`.
 pub(crate) fn key() -> Option<String> {

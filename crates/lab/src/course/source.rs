@@ -8,7 +8,7 @@ use crate::act::course::LoadedCourse;
 pub(crate) use crate::act::course::Source;
 use crate::act::load_error::LoadError;
 use crate::browser::dom;
-use crate::course::{assignment, load};
+use crate::course::load;
 
 /// The session storage key for the files that were opened as a course.
 const FILES: &str = "replicarium-course-files";
@@ -172,7 +172,7 @@ fn file_of(address: &str) -> &str {
 
 /// The value of `?course=` in the page's address.
 pub(crate) fn asked() -> Option<String> {
-    assignment::parameter("course")
+    dom::parameter("course")
 }
 
 /// Resolves a course's address relative to the page. A folder resolves to its map file.

@@ -33,9 +33,9 @@ impl DialogHost {
         self.current = None;
     }
 
-    /// Closes the dialog of a copy, which belongs to the previous run.
+    /// Closes the dialog of a copy or a backup, which belongs to the previous run.
     pub(crate) fn run_replaced(&mut self) {
-        self.current.take_if(|dialog| matches!(dialog, Dialog::Copy(..)));
+        self.current.take_if(|dialog| matches!(dialog, Dialog::Copy(..) | Dialog::Backup(_)));
     }
 
     /// Closes the dialog, and resumes playback if the dialog paused it.

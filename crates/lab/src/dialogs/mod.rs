@@ -1,5 +1,6 @@
 //! The dialogs, a file each.
 
+pub(crate) mod backup;
 pub(crate) mod command;
 pub(crate) mod help;
 pub(crate) mod history;

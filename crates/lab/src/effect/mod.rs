@@ -63,7 +63,8 @@ pub(crate) enum Effect {
     /// The diagram has appeared (`true`) or disappeared.
     DiagramToggled(bool),
     PreferTable(bool),
-    FoldSidebar(bool),
+    /// Shows a newly opened scenario in the view that suits it.
+    ChooseView,
     SaveViewSettings,
     CloseMenu,
     /// Closes the dialog without resuming playback.

@@ -68,6 +68,11 @@ impl Runs {
         self.suspended.is_some()
     }
 
+    /// The undo history keeps only the labels of its actions.
+    pub(crate) fn undoes_kill(&self) -> bool {
+        self.branches.undo_label().is_some_and(|label| label.starts_with("kill "))
+    }
+
     pub(crate) fn tree(&self) -> Shared<Vec<BranchRow>> {
         self.tree.clone()
     }

@@ -21,6 +21,7 @@ pub(super) fn branch_name(current: &Session, session: &Session) -> String {
     let added = new.overrides.strip_prefix(old.overrides.as_slice()).and_then(<[_]>::last);
     let changed = added.or_else(|| new.overrides.iter().rev().find(|set| !old.overrides.contains(set)));
     match changed {
+        Some(set) if set.key == "backups" && current.backups().is_empty() => "with a backup".to_owned(),
         Some(set) => labels::setting(new, set),
         None if old.overrides.len() > new.overrides.len() => ROOT_BRANCH_NAME.to_owned(),
         None if current.seed() != session.seed() => format!("seed {}", session.seed()),

@@ -2,7 +2,8 @@
 
 use replicarium_engine::sim::ServerId;
 use replicarium_player::table::Overview;
-use replicarium_player::view::table::{self, Request};
+use replicarium_player::table::backup::BackupTask;
+use replicarium_player::view::table::{self, BackupRequest, Handlers, Request};
 use yew::prelude::*;
 
 use super::handle::Frame;
@@ -21,11 +22,12 @@ pub(crate) struct Props {
     pub(crate) root: NodeRef,
     /// The server whose menu is open.
     pub(crate) selected: Option<ServerId>,
+    pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
 }
 
 #[component]
-pub(crate) fn LabTable(Props { overview, frame, root, selected, act }: &Props) -> Html {
+pub(crate) fn LabTable(Props { overview, frame, root, selected, locks, act }: &Props) -> Html {
     // The menu that the user has reached from that of the selected server.
     let submenu = use_state_eq(|| None::<Target>);
     let go = {
@@ -45,6 +47,15 @@ pub(crate) fn LabTable(Props { overview, frame, root, selected, act }: &Props) -
         Request::OpenCopy(server, file) => act.emit(Act::Open(Dialog::Copy(server, file))),
         Request::OpenMenu(server) => go.emit((*selected != Some(server)).then_some(Target::Server(server))),
     });
+    let backup = use_callback(act.clone(), |request, act| match request {
+        BackupRequest::Snapshot => act.emit(Act::Backup(BackupTask::BackUp)),
+        BackupRequest::Restore(file) => act.emit(Act::Backup(BackupTask::PreviewRestore(Some(file)))),
+    });
+    let is_locked = {
+        let locks = locks.clone();
+        Callback::from(move |command| locks.mark(&command).is_some())
+    };
+    let handlers = Handlers { request, backup, follow: act.reform(Act::Follow), is_locked };
     let open = selected.map(|server| (*submenu).clone().unwrap_or(Target::Server(server)));
     let close = go.clone();
     let onclick = open.is_some().then_some(move |event: MouseEvent| {
@@ -54,9 +65,9 @@ pub(crate) fn LabTable(Props { overview, frame, root, selected, act }: &Props) -
     });
     names::shown(html! {
         <>
-            <div class="table-box" data-testid="table" {onclick}>{ table::draw(overview, root, &request) }</div>
+            <div class="table-box" data-testid="table" {onclick}>{ table::draw(overview, root, &handlers) }</div>
             if let Some(target) = open {
-                <Popover {target} frame={frame.clone()} zones={Vec::new()} bounds={None} {go} locks={Locks::default()} act={act.clone()} />
+                <Popover {target} frame={frame.clone()} zones={Vec::new()} bounds={None} {go} locks={locks.clone()} act={act.clone()} />
             }
         </>
     })

@@ -1,7 +1,8 @@
 //! The toolbar below the stage, including the legend.
 
 use replicarium_engine::replication::Description;
-use replicarium_engine::world::{BackupAction, Command};
+use replicarium_engine::world::Command;
+use replicarium_player::table::backup::BackupTask;
 use replicarium_stage::layout::{Adjustments, BOXES_LIMIT};
 use replicarium_stage::scene::{Scene, Topology};
 use web_sys::HtmlInputElement;
@@ -23,9 +24,8 @@ pub(crate) struct Props {
     /// The service to call, if the cluster stores no files.
     #[prop_or_default]
     pub(crate) service: Option<String>,
-    /// The backup whose column the table shows.
     #[prop_or_default]
-    pub(crate) backup: Option<String>,
+    pub(crate) can_back_up: bool,
     /// The current exercise's locks.
     #[prop_or_default]
     pub(crate) locks: Locks,
@@ -48,7 +48,7 @@ impl Component for Tools {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { can_heal, service, backup, locks, protocol, topology, act } = ctx.props();
+        let Props { can_heal, service, can_back_up, locks, protocol, topology, act } = ctx.props();
         let write = locks.marks(&Act::Open(Dialog::Write(Draft::default())));
         let send = |make: fn() -> Act| {
             let act = act.clone();
@@ -79,8 +79,8 @@ impl Component for Tools {
                 }
                 <button key="add" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
                     <kbd>{ "A" }</kbd>{ "Add a server" }</button>
-                if let Some(backup) = backup {
-                    <button key="back-up" data-testid="back-up" onclick={back_up(backup, act)}>{ "Back up" }</button>
+                if *can_back_up {
+                    <button key="back-up" data-testid="back-up" onclick={send(|| Act::Backup(BackupTask::BackUp))}>{ "Back up" }</button>
                 }
                 <button key="partition" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the rest"
                     onclick={send(|| Act::Open(Dialog::Partition))}><kbd>{ "P" }</kbd>{ "Partition" }</button>
@@ -131,11 +131,6 @@ pub(crate) fn reset(act: &Callback<Act>) -> Html {
         <button key="reset" class="icon reset" data-testid="reset-arrangement" aria-label="Reset the layout of servers and zones"
             title="Reset the layout of servers and zones" {onclick}>{ "↺" }</button>
     }
-}
-
-fn back_up(backup: &str, act: &Callback<Act>) -> Callback<MouseEvent> {
-    let command = Command::Backup { backup: backup.to_owned(), action: BackupAction::Snapshot };
-    act.reform(move |_| Act::Apply(command.clone()))
 }
 
 fn call(service: &str, act: &Callback<Act>) -> Callback<MouseEvent> {

@@ -17,7 +17,7 @@ use crate::board::claim::Claim;
 
 /// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Rescue {
+pub struct Rescue {
     pub(crate) file: String,
     pub(crate) server: ServerId,
 }

@@ -10,7 +10,7 @@ use crate::board::backup::RestorePreview;
 use crate::board::caption::receivers;
 use crate::board::claim::{Claim, FileFact};
 use crate::board::column::{Column, ServerState};
-use crate::board::origin::given;
+use crate::board::origin::{given, has_workload};
 use crate::board::request::ADD_SERVER;
 use crate::board::row::{Row, Status};
 use crate::story::{list, short_name};
@@ -52,6 +52,14 @@ impl<'a> Situation<'a> {
             .unwrap_or_else(|| self.next_idea());
         // An offer stays while the cluster repairs itself.
         if advice.offer.is_some() { advice } else { self.while_copying().unwrap_or(advice) }
+    }
+
+    /// The advice about lost and deleted files, which holds under every protocol.
+    pub(crate) fn recovery(&self) -> Option<Advice> {
+        self.recover_loss()
+            .or_else(|| self.after_rescue())
+            .or_else(|| self.continue_rescue())
+            .or_else(|| self.restore_missing_file())
     }
 
     pub(crate) fn is_replay(&self) -> bool {
@@ -230,8 +238,10 @@ impl<'a> Situation<'a> {
     }
 
     fn restore(&self, row: &Row) -> Option<Advice> {
-        // What a restore would change is not known until the requests have ended.
-        if self.has_requests() {
+        // What a restore would change is not known until the requests have ended. Those of a workload never end.
+        let is_busy =
+            if has_workload(self.session) { self.session.world().is_restoring() } else { self.has_requests() };
+        if is_busy {
             return None;
         }
         let advice = if self.has_staying_server() {

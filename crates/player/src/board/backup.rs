@@ -29,21 +29,30 @@ pub(crate) fn removed_from(scenario: &Arc<Scenario>) -> Result<Arc<Scenario>, St
         .map_err(|error| refusal(&error))
 }
 
-pub(crate) fn snapshot(session: &Session) -> Command {
+/// The command that updates the backup in the table.
+#[must_use]
+pub fn snapshot(session: &Session) -> Command {
     let backup =
         session.backups().into_iter().next().map_or_else(|| BACKUP_NAME.to_owned(), |backup| backup.settings.name);
     Command::Backup { backup, action: BackupAction::Snapshot }
 }
 
+/// Replays a run with the visitor's backup. None if the run already has a backup.
+///
+/// # Errors
+/// A sentence, if the scenario can't have one.
+pub fn opening(session: &Session) -> Result<Option<Opening>, String> {
+    if !session.backups().is_empty() {
+        return Ok(None);
+    }
+    let scenario = settings::with(session.scenario(), &[setting()]).map_err(|error| refusal(&error))?;
+    let clock = session.now().since(session.start());
+    Ok(Some(Opening::like_until(&Arc::new(scenario), session.seed(), session.commands_since_entry(), clock)))
+}
+
 /// The same run, with a backup that can take a snapshot now. None if it can't read enough files.
 pub(crate) fn prepared(session: &Session) -> Result<Option<Session>, String> {
-    let mut prepared = session.clone();
-    if session.backups().is_empty() {
-        let scenario = settings::with(session.scenario(), &[setting()]).map_err(|error| refusal(&error))?;
-        let clock = session.now().since(session.start());
-        let opening = Opening::like_until(&Arc::new(scenario), session.seed(), session.commands_since_entry(), clock);
-        prepared = source::finish(opening)?;
-    }
+    let prepared = opening(session)?.map_or_else(|| Ok(session.clone()), source::finish)?;
     let mut trial = prepared.copy_of_world();
     trial.drop_events();
     trial.apply(snapshot(&prepared)).map_err(|error| refusal(&error))?;
@@ -65,7 +74,9 @@ pub(crate) fn dropped_by_snapshot(prepared: &Session, board: &Board) -> Vec<Stri
 
 /// The names of the files that a restore would change.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct RestorePreview {
+pub struct RestorePreview {
+    /// The backup in the table, if the run has others too.
+    pub(crate) backup: Option<String>,
     /// The whole name of the one file that goes back to the backup. None if all do.
     pub(crate) only: Option<String>,
     /// These are deleted or lost.
@@ -86,12 +97,19 @@ impl RestorePreview {
                 .operations
                 .iter()
                 .any(|one| one.file == row.file && one.kind == OperationKind::Write && one.ended.is_none());
+            let differs_from = |kept| {
+                if row.protocol.splits_files() {
+                    row.is_backup_older
+                } else {
+                    row.contents().any(|content| content != kept)
+                }
+            };
             match &row.backup {
                 Some(_) if !row.exists() => {
                     preview.reverted.extend(row.is_written_since_backup.then(|| name.clone()));
                     preview.recovered.push(name);
                 }
-                Some(kept) if is_being_written || row.contents().any(|content| content != kept) => {
+                Some(kept) if is_being_written || differs_from(kept) => {
                     preview.reverted.push(name);
                 }
                 None if row.exists() && !board.skipped_by_backup.contains(&row.file) => preview.removed.push(name),
@@ -109,14 +127,24 @@ impl RestorePreview {
         self.recovered.is_empty() && !self.undoes_writes()
     }
 
-    pub(crate) fn label(&self) -> String {
+    /// Whether the other files stay as they are.
+    #[must_use]
+    pub fn is_of_one_file(&self) -> bool {
+        self.only.is_some()
+    }
+
+    /// The words on its button.
+    #[must_use]
+    pub fn label(&self) -> String {
         format!("Restore {}", self.only.as_deref().map_or_else(|| "all files".to_owned(), short_name))
     }
 
-    pub(crate) fn command(&self) -> Command {
+    /// The command that starts the restore.
+    #[must_use]
+    pub fn command(&self) -> Command {
         match self.only.clone() {
-            Some(file) => Command::RestoreFile { file, backup: None, to: None },
-            None => Command::Restore { backup: None, to: None },
+            Some(file) => Command::RestoreFile { file, backup: self.backup.clone(), to: None },
+            None => Command::Restore { backup: self.backup.clone(), to: None },
         }
     }
 }

@@ -224,7 +224,7 @@ impl<'a> Writer<'a> {
             return true;
         }
         let has_taken_over = |column: &&Column| {
-            self.board.is_primary(column.id)
+            self.board.leads_a_file(column.id)
                 && self.has_happened(|kind| matches!(kind, EventKind::Promoted { server, .. } if *server == column.id))
         };
         let successors: Vec<ServerId> =

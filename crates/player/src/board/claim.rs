@@ -294,6 +294,9 @@ impl ClusterFact {
             Self::Split => "The network is split.".to_owned(),
             Self::Healed => "The network is restored.".to_owned(),
             Self::Electing => "A new primary is being chosen.".to_owned(),
+            Self::TookOver { servers, .. } if servers.len() > 1 => {
+                format!("{} took over as primaries of different files.", listed(servers))
+            }
             Self::TookOver { servers, files: None } => format!("{} took over as primary.", listed(servers)),
             Self::TookOver { servers, files: Some(files) } => {
                 format!("{} took over as primary of {}.", listed(servers), file_names(files))

@@ -21,6 +21,7 @@ pub(crate) struct ServerRole {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Column {
     pub(crate) id: ServerId,
     pub(crate) state: ServerState,
@@ -33,6 +34,8 @@ pub(crate) struct Column {
     pub(crate) role: Option<ServerRole>,
     /// None if the table shows no zones.
     pub(crate) zone: Option<ZoneId>,
+    /// Whether a story's step is about this server.
+    pub(crate) is_highlighted: bool,
 }
 
 impl Column {
@@ -54,6 +57,7 @@ impl Column {
             has_queue,
             role: None,
             zone: None,
+            is_highlighted: false,
         }
     }
 

@@ -10,6 +10,7 @@ pub(crate) mod origin;
 pub(crate) mod payload;
 mod recent;
 pub(crate) mod request;
+mod roles;
 pub(crate) mod row;
 pub(crate) mod transfer;
 pub(crate) mod trial;
@@ -25,7 +26,7 @@ use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
 use replicarium_session::Session;
 
-use self::column::{Column, ServerState};
+use self::column::Column;
 use self::failover::Failover;
 use self::origin::is_before_backup;
 use self::row::{Row, Status};
@@ -94,7 +95,9 @@ impl Board {
             session.backups().into_iter().next().filter(|backup| backup.point.is_some() && !is_before_backup(session));
         let with_backup = |row: Row| {
             let kept = backup.iter().flat_map(|backup| &backup.files).find(|(file, ..)| *file == row.file);
-            Rc::new(Row { backup: kept.map(|(.., content)| content.clone()), ..row })
+            let is_backup_older =
+                kept.is_some_and(|(_, version, content)| row.is_newer_than(*version, content, session, view));
+            Rc::new(Row { backup: kept.map(|(.., content)| content.clone()), is_backup_older, ..row })
         };
         let rows =
             entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(with_backup).collect();
@@ -157,42 +160,6 @@ impl Board {
     /// The number of columns, including the backup's.
     pub(crate) fn width(&self) -> usize {
         self.columns.len() + usize::from(self.backup_time.is_some())
-    }
-
-    /// Whether a server is the primary of some file.
-    pub(crate) fn is_primary(&self, server: ServerId) -> bool {
-        match self.column(server).and_then(|column| column.role) {
-            Some(role) => role.is_leader,
-            None => self.files().any(|row| row.exists() && row.primary == Some(server)),
-        }
-    }
-
-    pub(crate) fn has_several_primaries(&self) -> bool {
-        self.columns.iter().filter(|column| column.role.is_none() && self.is_primary(column.id)).count() > 1
-    }
-
-    /// Whether a server with the badge also holds a file that has no primary, and is not about to get one.
-    pub(crate) fn has_partial_primary(&self) -> bool {
-        let mut without_primary = self.files().filter(|row| row.primary.is_none() && !row.is_failing_over);
-        let has_own_badge = |column: &Column| column.role.is_none() && self.is_primary(column.id);
-        without_primary.any(|row| self.columns.iter().any(|column| has_own_badge(column) && row.has_copy_on(column.id)))
-    }
-
-    /// The word below a server's name.
-    pub(crate) fn role(&self, column: &Column) -> &'static str {
-        match column.state {
-            ServerState::Killed => "killed",
-            ServerState::Crashed => "crashed",
-            ServerState::Paused => "paused",
-            ServerState::CutOff => "cut off",
-            ServerState::Running if column.is_leaving => "leaving",
-            ServerState::Running => match column.role {
-                Some(role) => role.title,
-                None if self.is_primary(column.id) => self.roles.leader,
-                None if self.files().any(|row| row.has_copy_on(column.id)) => self.roles.follower,
-                None => "empty",
-            },
-        }
     }
 
     /// Names every file that is not safe, since its row may be out of sight.

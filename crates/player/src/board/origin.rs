@@ -41,8 +41,9 @@ pub(super) const BACKUP_NAME: &str = "backup";
 /// Whether the run's only backup is the one of free play, as it also is in a demo that was made there.
 pub(crate) fn has_visitors_backup(session: &Session) -> bool {
     let scenario = session.scenario();
-    let is_made_by_hand =
-        scenario.slug == SLUG || scenario.plan.iter().any(|timed| matches!(timed.command, Command::Backup { .. }));
+    let is_made_by_hand = scenario.slug == SLUG
+        || scenario.overrides.iter().any(|setting| setting.key == "backups")
+        || scenario.plan.iter().any(|timed| matches!(timed.command, Command::Backup { .. }));
     is_made_by_hand
         && matches!(&session.backups()[..], [only] if only.settings.name == BACKUP_NAME && only.settings.keep == 1)
 }
@@ -50,4 +51,8 @@ pub(crate) fn has_visitors_backup(session: &Session) -> bool {
 /// The engine's backups begin with a snapshot. The visitor's exists only once the visitor has made it.
 pub(crate) fn is_before_backup(session: &Session) -> bool {
     has_visitors_backup(session) && session.backups().iter().all(|backup| backup.point == Some(Span::ZERO))
+}
+
+pub(crate) fn has_workload(session: &Session) -> bool {
+    session.settings().clients.iter().any(|client| client.workload.is_some())
 }

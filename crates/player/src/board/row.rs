@@ -1,10 +1,10 @@
 //! One file in the table: its verdict, its copies, and the commands that change their number.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::replication::{Description, GroupPlacement};
+use replicarium_engine::replication::{Description, GroupPlacement, Version};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Command, CopyCount, CopyView, EventKind, View};
+use replicarium_engine::world::{Command, CopyCount, CopyView, EventKind, OperationKind, OutcomeView, View};
 use replicarium_session::{Session, Subject};
 
 use super::column::{Column, ServerState};
@@ -67,9 +67,16 @@ pub(crate) struct Cell {
     pub(crate) state: CellState,
     /// Shown in place of the contents, as in "parity 1" or "2 siblings".
     pub(crate) label: Option<String>,
+    /// The words in a data shard, or those of each sibling. They are shown above the label.
+    pub(crate) text: Option<String>,
+    /// The server's position in the file's chain.
+    pub(crate) station: Option<&'static str>,
+    /// Whether a story's step is about this copy.
+    pub(crate) is_highlighted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Row {
     pub(crate) file: FileId,
     pub(crate) name: String,
@@ -96,6 +103,8 @@ pub(crate) struct Row {
     pub(crate) fewest: usize,
     /// What the backup has of it.
     pub(crate) backup: Option<Content>,
+    /// Whether a later write with other contents has been acknowledged.
+    pub(crate) is_backup_older: bool,
     pub(crate) is_written_since_backup: bool,
     pub(crate) protocol: Description,
 }
@@ -137,6 +146,7 @@ impl Row {
                 .count(),
             fewest: session.fewest_copies(entry.file),
             backup: None,
+            is_backup_older: false,
             is_written_since_backup: is_written_since_backup(&entry.name, session),
             protocol: description.protocol,
         };
@@ -166,7 +176,7 @@ impl Row {
                 None if has_deleted(column) => CellState::Deleted,
                 _ => row.without_copy(column, session),
             };
-            Cell { server: column.id, state, label: None }
+            Cell { server: column.id, state, label: None, text: None, station: None, is_highlighted: false }
         };
         row.cells = columns.iter().zip(copies.iter().copied()).map(cell).collect();
         row.holders = row.holders.iter().copied().filter(|server| row.has_copy_on(*server)).collect();
@@ -231,6 +241,22 @@ impl Row {
         let is_declared = session.scenario().files.iter().any(|(name, ..)| *name == self.name);
         let mut earlier = given(session).rev().skip_while(|command| **command != Command::Kill { server });
         is_declared || earlier.any(|command| matches!(command, Command::Write { file, .. } if *file == self.name))
+    }
+
+    /// Compares contents where they are known, because a restore gives the old contents a new version.
+    pub(super) fn is_newer_than(&self, version: Version, content: &Content, session: &Session, view: &View) -> bool {
+        if !self.holders.is_empty() && !self.protocol.splits_files() {
+            return self.holders.iter().all(|holder| self.content_on(*holder) != Some(content));
+        }
+        let mut writes = view.operations.iter().filter(|one| one.file == self.file && one.kind == OperationKind::Write);
+        let acknowledged = writes.rfind(|write| matches!(write.outcome, OutcomeView::Ok { .. }));
+        match acknowledged.and_then(|write| session.written_by(write.id)) {
+            Some(latest) => latest != content,
+            None => session
+                .world()
+                .acknowledged(self.file)
+                .is_some_and(|last| !last.deletes && last.revision.version > version),
+        }
     }
 
     /// Whether there is something to copy, or will be soon.

@@ -100,6 +100,11 @@ impl Transfer {
         Some(Self::new(Place::Server(old), Place::Server(by), Payload::Role(role), at, at + BADGE_FLIGHT))
     }
 
+    pub(crate) fn brings_badge_of(&self, row: &Row) -> bool {
+        let is_from_member = row.placed.iter().any(|server| self.from == Place::Server(*server));
+        self.is_badge() && is_from_member && row.primary.map(Place::Server) == Some(self.to)
+    }
+
     pub(crate) fn is_badge(&self) -> bool {
         matches!(self.payload, Payload::Role(_))
     }

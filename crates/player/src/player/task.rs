@@ -4,11 +4,9 @@ use replicarium_engine::sim::FileId;
 use replicarium_session::Session;
 
 use super::dialog::Sheet;
-use crate::advice::{Advice, Situation};
-use crate::board::Board;
-use crate::board::backup::{self, RestorePreview};
 use crate::board::trial::Trial;
 use crate::free_play::guide::{LaterSteps, later, pairs};
+use crate::table::backup::{self, BackupDecision, BackupQuestion, BackupTask, RestorePreview};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Task {
@@ -38,30 +36,17 @@ pub(crate) struct Tasks {
 pub(crate) const TASKS: Tasks = Tasks { steps: later::STEPS, decide };
 
 fn decide(task: Task, session: &Session) -> Result<Decision, String> {
-    let view = session.view();
-    let board = Board::of(session, &view);
-    let only = if let Task::Restore(file) | Task::PreviewRestore(file) = task { file } else { None };
-    let preview = RestorePreview::of(&view, &board, only);
-    Ok(match task {
-        Task::BackUp | Task::ReplaceBackup => {
-            let prepared = backup::prepared(session)?
-                .ok_or_else(|| backup_refusal(&Situation::of(session, &view, &board, true)))?;
-            let dropped = backup::dropped_by_snapshot(&prepared, &board);
-            if matches!(task, Task::BackUp) && !dropped.is_empty() {
-                Decision::Show(Sheet::Replace(dropped))
-            } else {
-                Decision::BackUp(Box::new(prepared))
-            }
-        }
-        Task::Restore(_) if !preview.undoes_writes() => Decision::Restore(preview),
-        Task::Restore(_) | Task::PreviewRestore(_) => Decision::Show(Sheet::Restore(preview)),
-        Task::TryPairs => Decision::PlayTrials(pairs::try_all(session)),
+    let task = match task {
+        Task::TryPairs => return Ok(Decision::PlayTrials(pairs::try_all(session))),
+        Task::BackUp => BackupTask::BackUp,
+        Task::ReplaceBackup => BackupTask::Replace,
+        Task::Restore(only) => BackupTask::Restore(only),
+        Task::PreviewRestore(only) => BackupTask::PreviewRestore(only),
+    };
+    Ok(match backup::decide(task, session)? {
+        BackupDecision::Ask(BackupQuestion::Restore(preview)) => Decision::Show(Sheet::Restore(preview)),
+        BackupDecision::Ask(BackupQuestion::Replace(files)) => Decision::Show(Sheet::Replace(files)),
+        BackupDecision::BackUp(prepared) => Decision::BackUp(prepared),
+        BackupDecision::Restore(preview) => Decision::Restore(preview),
     })
-}
-
-fn backup_refusal(now: &Situation<'_>) -> String {
-    match now.before_backup() {
-        Some(Advice { text, offer: Some(offer), .. }) => format!("{text} {}, and then back up.", offer.label),
-        _ => "The backup can't read every file. Try again when their servers are running and in sync.".to_owned(),
-    }
 }

@@ -188,6 +188,10 @@ impl Run {
         self
     }
 
+    pub(crate) fn highlights(&self) -> &[Highlight] {
+        self.highlight.as_deref().unwrap_or_default()
+    }
+
     /// Shows a time of a story, with the step's highlights. The narrator's captions no longer hold the run up.
     pub(crate) fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
         self.hidden.captions = true;

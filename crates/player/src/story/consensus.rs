@@ -126,7 +126,8 @@ pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView, session: 
         }
         Some(leader) if group.status.leader == Some(leader.id) => {
             let leads = caption.claim(Claim::Leads { server: leader.id, group: group.group, term: leader.term });
-            caption.say(&format!("{leads}."));
+            let scope = adjustable_name(group.group, session).map(|file| format!(" for {file}")).unwrap_or_default();
+            caption.say(&format!("{leads}{scope}."));
         }
         Some(leader) => deposed(caption, leader, group.group),
         None if up > 0 => {

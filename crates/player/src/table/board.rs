@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use replicarium_engine::check::{Claim, CopyHealth};
 use replicarium_engine::replication::{Description, Layout, Property};
-use replicarium_engine::sim::NodeId;
+use replicarium_engine::sim::{Content, NodeId};
 use replicarium_engine::world::{FileDescription, HolderView, MAIN_GROUP, Role, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 use replicarium_stage::scene::partition::{CUT_OFF, partitions};
+use replicarium_stage::scene::short_text;
 use replicarium_stage::shard::shard_name;
 
 use super::is_free_play;
@@ -16,6 +17,9 @@ use crate::board::column::{Column, ServerRole, ServerState};
 use crate::board::row::{CellState, Flaw, Row, Status};
 use crate::board::{Board, CLIENT, lane};
 use crate::story::list;
+
+/// The first words of a longer shard would say little about the file.
+const READABLE_SHARD_BYTES: usize = 120;
 
 pub(super) fn of(session: &Session, view: &View) -> Board {
     let mut board = Board::with_columns(columns(session, view), session, view);
@@ -65,7 +69,7 @@ fn role(server: &ServerView, protocol: Description) -> ServerRole {
 /// The lanes along which a write travels.
 fn lanes(board: &Board, protocol: Description, view: &View) -> BTreeSet<[NodeId; 2]> {
     let running = || board.columns.iter().filter(|column| column.is_running()).map(|column| column.id);
-    let leaders = || running().filter(|server| board.is_primary(*server));
+    let leaders = || running().filter(|server| board.leads_a_file(*server));
     if !protocol.has_leader() {
         return running().map(|server| lane(CLIENT, server.into())).collect();
     }
@@ -79,7 +83,7 @@ fn lanes(board: &Board, protocol: Description, view: &View) -> BTreeSet<[NodeId;
         lanes.extend(board.lanes_of_rows());
     } else {
         for leader in leaders() {
-            let followers = running().filter(|server| !board.is_primary(*server));
+            let followers = running().filter(|server| !board.leads_a_file(*server));
             lanes.extend(followers.map(|follower| lane(leader.into(), follower.into())));
         }
     }
@@ -96,6 +100,9 @@ fn add_details(row: &mut Row, file: &FileDescription, session: &Session, view: &
     for (cell, server) in row.cells.iter_mut().zip(&view.servers) {
         let holder = file.holders.iter().find(|holder| holder.server == server.id);
         cell.label = holder.and_then(|holder| label(holder, file.protocol)).map(|label| session.named(label));
+        cell.text = holder.and_then(|holder| text(holder, file.protocol));
+        cell.station =
+            server.groups.iter().find(|one| one.group == file.group).and_then(|one| Some(one.station?.title));
         let is_member = server.status == ServerStatus::Up && holder.is_some_and(|holder| holder.is_member);
         match server.copies.iter().find(|copy| copy.file == file.file) {
             Some(copy) => {
@@ -133,7 +140,33 @@ fn label(holder: &HolderView, protocol: Description) -> Option<String> {
     if !holder.hints.is_empty() {
         return Some(format!("hint for {}", list(&holder.hints, 1, "servers")));
     }
-    // The concurrent updates of a CRDT have one value.
-    let has_siblings = holder.copies.len() > 1 && protocol.data_type().is_none();
-    has_siblings.then(|| format!("{} siblings", holder.copies.len()))
+    has_siblings(holder, protocol).then(|| format!("{} siblings", holder.copies.len()))
+}
+
+/// The concurrent updates of a CRDT have one value.
+fn has_siblings(holder: &HolderView, protocol: Description) -> bool {
+    holder.copies.len() > 1 && protocol.data_type().is_none()
+}
+
+fn text(holder: &HolderView, protocol: Description) -> Option<String> {
+    if let Some(data_shards) = protocol.shards_needed() {
+        holder.shard.filter(|shard| usize::from(*shard) < data_shards)?;
+        return text_of_shard(holder.copies.last()?.content.as_ref()?.bytes());
+    }
+    if holder.hints.is_empty() && !has_siblings(holder, protocol) {
+        return None;
+    }
+    let values =
+        holder.copies.iter().map(|copy| copy.content.as_ref().map_or_else(|| Some("deleted".to_owned()), short_text));
+    Some(values.collect::<Option<Vec<_>>>()?.join(" | "))
+}
+
+/// A data shard is a slice of the file. It is padded with zeros, and may begin or end within a character.
+fn text_of_shard(bytes: &[u8]) -> Option<String> {
+    if bytes.len() > READABLE_SHARD_BYTES {
+        return None;
+    }
+    let text = String::from_utf8_lossy(bytes);
+    let text = text.trim_matches(['\0', char::REPLACEMENT_CHARACTER]);
+    short_text(&Content::new(text.as_bytes())).filter(|_| !text.contains(char::REPLACEMENT_CHARACTER))
 }

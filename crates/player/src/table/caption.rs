@@ -4,10 +4,9 @@ use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{Command, OperationKind, OutcomeView, View};
 use replicarium_session::Session;
 
-use super::has_workload;
 use crate::board::Board;
 use crate::board::column::ServerState;
-use crate::board::origin::given;
+use crate::board::origin::{given, has_workload};
 use crate::story::{self, Beat, Caption, Tone, Topic, list, short_name};
 
 pub(super) fn of(session: &Session, view: &View, board: &Board) -> Caption {

@@ -1,8 +1,13 @@
 //! The front page's table and caption for any run, whatever its protocol.
 
+mod advice;
+pub mod backup;
 mod board;
 mod caption;
+mod highlight;
+mod legend;
 mod pace;
+mod subject;
 #[cfg(test)]
 mod tests;
 
@@ -11,17 +16,20 @@ use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, M
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
-use crate::advice::{Advice, Situation, Step, hint};
+pub use self::advice::UndoState;
+pub(crate) use self::subject::is_table_story;
+pub use self::subject::needs_stage;
+use crate::advice::Advice;
+pub use crate::advice::Rescue;
 use crate::board::acks::AckPanel;
 use crate::board::caption::{claims, receivers};
-use crate::board::origin::{self, given};
+use crate::board::origin::{self, given, has_workload};
 use crate::board::row::Row;
 use crate::board::transfer::Transfer;
 use crate::board::trial::ShownTrials;
 use crate::board::{Board, claim};
 use crate::run::Run;
 use crate::story::Caption;
-use crate::timeline::AFTER_ACTION;
 
 /// The table has room for so many servers.
 pub const SERVERS_LIMIT: usize = 12;
@@ -59,6 +67,9 @@ pub(crate) struct Table {
     pub(crate) watched: Option<FileId>,
     /// The number of commands so far. With each, that row is scrolled to again.
     pub(crate) actions: usize,
+    /// The protocol's rule that explains the cells.
+    pub(crate) legend: Option<String>,
+    pub(crate) is_client_highlighted: bool,
 }
 
 impl Table {
@@ -97,7 +108,19 @@ impl Table {
         let transfers = Transfer::all(&messages, &board, session, view);
         let acks = view.servers.iter().filter_map(|server| AckPanel::of(server, session, view)).collect();
         let trials = ShownTrials::default();
-        Self { board, advice, messages, transfers, acks, trials, backup_age, watched, actions: session.given() }
+        Self {
+            board,
+            advice,
+            messages,
+            transfers,
+            acks,
+            trials,
+            backup_age,
+            watched,
+            actions: session.given(),
+            legend: None,
+            is_client_highlighted: false,
+        }
     }
 
     pub(crate) fn show_trials(&mut self, trials: ShownTrials) {
@@ -124,25 +147,34 @@ impl Overview {
     /// The present moment of a run.
     #[must_use]
     pub fn of(session: &Session) -> Self {
+        Self::with_undo(session, &UndoState::default())
+    }
+
+    /// The same, with the advice that needs *Undo*.
+    #[must_use]
+    pub fn with_undo(session: &Session, undo: &UndoState) -> Self {
         let view = session.view();
         let messages = drawn(&view.messages).cloned().collect();
-        if !is_as_on_front_page(session) {
-            let board = board::of(session, &view);
-            let advice = hint::beside_table(session, &view, &board);
-            return Self {
-                caption: caption::of(session, &view, &board),
-                table: Table::new(session, &view, board, advice, messages),
-            };
-        }
-        let board = Board::of(session, &view);
-        let is_at_rest = is_at_rest(session, &view);
-        let mut advice = Situation::of(session, &view, &board, is_at_rest).advice(|| None);
-        advice.offer.take_if(|offer| !matches!(offer.step, Step::Give(_)));
-        advice.meant = None;
-        Self {
-            caption: claim::caption(&claims(session, &view, &board)),
-            table: Table::new(session, &view, board, advice, messages),
-        }
+        let is_as_on_front_page = is_as_on_front_page(session);
+        let board = if is_as_on_front_page { Board::of(session, &view) } else { board::of(session, &view) };
+        let caption = if is_as_on_front_page {
+            claim::caption(&claims(session, &view, &board))
+        } else {
+            caption::of(session, &view, &board)
+        };
+        let advice = advice::of(session, &view, &board, undo, is_as_on_front_page);
+        let mut table = Table::new(session, &view, board, advice, messages);
+        table.legend = legend::of(&table.board, session.description()).filter(|_| !is_as_on_front_page);
+        table.watched = followed_file(session, &table.board).or(table.watched);
+        Self { caption, table }
+    }
+
+    /// The same without the advice, which could give an exercise's answer away.
+    #[must_use]
+    pub fn of_exercise(session: &Session) -> Self {
+        let mut overview = Self::of(session);
+        overview.table.advice = Advice::default();
+        overview
     }
 
     /// Like its stage, a story's table shows zones only if they matter.
@@ -151,6 +183,7 @@ impl Overview {
         for column in &mut overview.table.board.columns {
             column.zone.take_if(|_| !run.scene().detail.zones);
         }
+        overview.table.highlight(run.highlights());
         overview
     }
 
@@ -158,6 +191,14 @@ impl Overview {
     #[must_use]
     pub fn has_messages(&self, messages: &[MessageView]) -> bool {
         drawn(messages).eq(&self.table.messages)
+    }
+}
+
+/// The file that the user wrote last, if only faults have followed.
+fn followed_file(session: &Session, board: &Board) -> Option<FileId> {
+    match &*given(session).rfind(|command| !command.is_fault())?.plain() {
+        Command::Write { file, .. } => Some(board.row(file)?.file),
+        _ => None,
     }
 }
 
@@ -196,14 +237,4 @@ fn is_as_on_front_page(session: &Session) -> bool {
         _ => false,
     };
     origin::suits(session) && given(session).all(is_offered) && !has_workload(session)
-}
-
-fn has_workload(session: &Session) -> bool {
-    session.settings().clients.iter().any(|client| client.workload.is_some())
-}
-
-/// Whether the cluster has had the time to do all that it does by itself.
-fn is_at_rest(session: &Session, view: &View) -> bool {
-    let last_action = session.commands()[..session.given()].last().map_or(session.start(), |timed| timed.at);
-    view.now >= last_action + AFTER_ACTION && view.operations.iter().all(|operation| operation.ended.is_some())
 }

@@ -3,6 +3,7 @@ use std::sync::Arc;
 use replicarium_engine::sim::{Content, ServerId, Span};
 use replicarium_engine::world::Placement;
 
+use super::backup::{BackupDecision, BackupTask};
 use super::*;
 use crate::action::Action;
 use crate::advice::Step;
@@ -115,4 +116,77 @@ fn a_run_from_the_front_page_keeps_its_table_and_its_caption() {
     assert_eq!(overview.table.board, run.picture().table.board);
     assert_eq!(overview.caption, run.picture().caption());
     assert!(!overview.table.advice.text.contains("Kill S1"));
+}
+
+fn free_play(protocol: &str) -> Session {
+    let scenario = Scenario::free_play().set("protocol.name", protocol).unwrap();
+    let mut session = Session::new(&Arc::new(scenario), 61);
+    session.advance(session.now() + Span::from_millis(800));
+    session
+}
+
+fn write(session: &mut Session, file: &str, text: &str) {
+    let content = Content::new(text.as_bytes());
+    give(session, Command::Write { file: file.to_owned(), content, placement: Placement::EveryServer });
+}
+
+#[test]
+fn different_primaries_have_their_badges_in_the_cells() {
+    let mut session = free_play("primary-replica");
+    let copy = Board::now(&session).row("draft.txt").unwrap().copy_to(ServerId(3));
+    give(&mut session, copy);
+    assert_eq!(roles(&session), ["primary", "replica", "replica"]);
+    give(&mut session, Command::Kill { server: ServerId(1) });
+    assert_eq!(roles(&session), ["killed", "running", "running"]);
+    let overview = Overview::of(&session);
+    assert!(overview.table.board.has_roles_in_cells());
+    assert!(overview.caption.text().contains("S2 and S3 took over as primaries of different files."));
+}
+
+#[test]
+fn a_chain_of_one_file_has_its_tail() {
+    assert_eq!(roles(&free_play("chain")), ["head", "middle", "tail"]);
+}
+
+#[test]
+fn the_data_shards_spell_the_file() {
+    let board = Overview::of(&six_servers("erasure")).table.board;
+    let mut cells = board.rows[0].cells.clone();
+    cells.sort_by_key(|cell| cell.label.clone());
+    assert_eq!(cells.into_iter().filter_map(|cell| cell.text).collect::<String>(), "Hello");
+}
+
+#[test]
+fn under_every_protocol_a_backup_is_older_until_the_offered_restore() {
+    for protocol in ["primary-replica", "chain", "raft", "quorum", "erasure", "multi-primary"] {
+        let Ok(BackupDecision::BackUp(mut session)) = backup::decide(BackupTask::BackUp, &six_servers(protocol)) else {
+            panic!("{protocol}: there is no backup");
+        };
+        let is_older = |session: &Session| Overview::of(session).table.board.rows[0].is_backup_older;
+        let snapshot = backup::snapshot(&session);
+        give(&mut session, snapshot);
+        assert!(!is_older(&session), "{protocol}");
+        write(&mut session, FILES[0], "Hello again");
+        assert!(is_older(&session), "{protocol}");
+        give(&mut session, Command::Delete { file: FILES[0].to_owned() });
+        assert!(is_older(&session), "{protocol}");
+        assert_eq!(Overview::of(&session).table.advice.offer.unwrap().label, "Restore a.txt", "{protocol}");
+        give(&mut session, Command::RestoreFile { file: FILES[0].to_owned(), backup: None, to: None });
+        assert!(!is_older(&session), "{protocol}");
+    }
+}
+
+#[test]
+fn each_step_of_a_story_in_the_table_highlights_something() {
+    for slug in subject::TABLE_STORIES {
+        let session = Session::new(Scenario::by_slug(slug).unwrap(), 61);
+        let Some(mut steps) = crate::walkthrough::Walkthrough::of(&session).unwrap() else { continue };
+        let mut run = Run::new(session);
+        for index in 0..steps.steps().len() {
+            steps.go_to(&mut run, index, false);
+            let board = Overview::of_story(&run).table.board;
+            let has_cell = board.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_highlighted);
+            assert!(has_cell || board.columns.iter().any(|column| column.is_highlighted), "{slug}, step {index}");
+        }
+    }
 }

@@ -31,6 +31,7 @@ use crate::player::effect::Report;
 use crate::player::message::RunMessage;
 use crate::player::story::Story;
 use crate::source::{STORIES, Source};
+use crate::table::is_table_story;
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
 pub(crate) const BUTTONS: [Button; 11] = [
@@ -194,7 +195,7 @@ impl Component for Front {
                 }
                 let snapshot = self.run.read(|player| {
                     let mode = player.mode();
-                    let is_table = mode.free_play().is_some() || self.fragment.ends_with(TABLE_SUFFIX);
+                    let is_table = mode.table().is_some();
                     Some(RunSnapshot::new(mode.session()?, mode.caption()?.text(), is_table))
                 });
                 self.sheet = Some(Sheet::Share(page, snapshot.flatten()));
@@ -365,7 +366,8 @@ impl Front {
             buttons.push(Button::Variations);
         }
         let step = (self.example().is_some() || matches!(source, Source::Link(_))).then_some(0);
-        let table = self.fragment.ends_with(TABLE_SUFFIX);
+        let table =
+            self.fragment.ends_with(TABLE_SUFFIX) || self.example().is_some_and(|story| is_table_story(&story.slug));
         let options =
             Options { is_front: true, has_usual_buttons: true, step, table, ..Options::in_page(source, buttons) };
         let report = ctx.link().batch_callback(|report| match report {

@@ -1,6 +1,7 @@
 //! The components of the simple view. They live in a shadow tree, and set no `style` attributes, so that a page's own
 //! styles and its content security policy leave them alone.
 
+pub mod backup_question;
 mod board;
 pub mod caption;
 mod copy_field;

@@ -1,24 +1,62 @@
 //! The front page's caption and table, for the lab.
 
 use replicarium_engine::sim::Time;
+use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 use super::board;
-pub use super::board::DRAGGED_COPY;
+pub use super::board::{BackupRequest, DRAGGED_COPY};
 use super::caption::parts;
 use crate::advice::Step;
 pub use crate::board::request::Request;
-use crate::table::Overview;
+use crate::table::backup::BackupTask;
+use crate::table::{Overview, Rescue};
 use crate::view::verbatim::verbatim;
 
+/// What the button beside the advice asks for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Offered {
+    /// Applies a command.
+    Give(Command),
+    /// Makes or restores a backup.
+    Backup(BackupTask),
+    /// Undoes the kill that has lost a file.
+    Rescue(Rescue),
+    /// Leaves a replay.
+    BackToNow,
+}
+
+/// Where the table's controls report to. A row is drawn again whenever `request` or `backup` is another callback.
+#[derive(Debug)]
+pub struct Handlers {
+    /// The servers' and the files' buttons.
+    pub request: Callback<Request>,
+    /// The backup's column.
+    pub backup: Callback<BackupRequest>,
+    /// The button beside the advice.
+    pub follow: Callback<Offered>,
+    /// Whether an exercise forbids a command.
+    pub is_locked: Callback<Command, bool>,
+}
+
 /// Draws the caption and the table. `root` gets the element that [`move_messages`] needs.
-pub fn draw(overview: &Overview, root: &NodeRef, request: &Callback<Request>) -> Html {
-    let follow = request.filter_reform(|step| match step {
-        Step::Give(command) => Some(Request::Give(command)),
-        _ => None,
+pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
+    let follow = handlers.follow.clone();
+    let follow = Callback::from(move |step| match step {
+        Step::Give(command) => follow.emit(Offered::Give(command)),
+        Step::BackUp => follow.emit(Offered::Backup(BackupTask::BackUp)),
+        Step::Restore(file) => follow.emit(Offered::Backup(BackupTask::Restore(Some(file)))),
+        Step::Rescue(rescue) => follow.emit(Offered::Rescue(rescue)),
+        Step::BackToNow => follow.emit(Offered::BackToNow),
+        // The other steps belong to the front page's guide.
+        _ => {}
     });
-    let follow = Callback::from(move |step| follow.emit(step).unwrap_or_default());
-    let controls = board::Controls { request: Some(request), ..board::Controls::default() };
+    let controls = board::Controls {
+        request: Some(&handlers.request),
+        backup: Some(&handlers.backup),
+        is_locked: Some(&handlers.is_locked),
+        ..board::Controls::default()
+    };
     let advice = &overview.table.advice;
     html! {
         <>

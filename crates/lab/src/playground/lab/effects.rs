@@ -1,5 +1,6 @@
 //! Passes each effect to the features that it concerns.
 
+use replicarium_player::table;
 use replicarium_session::Session;
 
 use super::Lab;
@@ -68,7 +69,7 @@ impl Lab {
 
             Effect::DiagramToggled(is_shown) => self.sidebar.follow_diagram(is_shown),
             Effect::PreferTable(prefers_table) => self.cluster.prefer_table(prefers_table),
-            Effect::FoldSidebar(is_folded) => self.sidebar.set_folded(is_folded),
+            Effect::ChooseView => self.choose_view(),
             Effect::SaveViewSettings => self.save_view_settings(),
             Effect::CloseMenu => self.cluster.close_menu(),
             Effect::HideDialog => self.dialogs.hide(),
@@ -77,6 +78,20 @@ impl Lab {
             Effect::ForgetWhy => self.analyses.forget_why(),
         }
         self.perform_all(out);
+    }
+
+    fn choose_view(&mut self) {
+        let is_table = match self.linked_view {
+            Some(View::Table) => true,
+            Some(View::Stage) => false,
+            Some(View::SpaceTime) | None => match self.course.opened() {
+                Some(opened) => opened.exercise.lesson_plan().is_ok_and(|plan| plan.details.shows_table),
+                None => !self.story.is_authored() || !table::needs_stage(self.runs.session()),
+            },
+        };
+        self.cluster.prefer_table(is_table);
+        self.cluster.forget_rescue();
+        self.sidebar.set_folded(is_table);
     }
 
     fn run_replaced(&mut self, out: &mut Effects) {

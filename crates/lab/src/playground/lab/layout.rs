@@ -59,7 +59,7 @@ impl Lab {
         let branches = self.runs.branches();
         let session = self.runs.session();
         let locks = self.course.locks();
-        let is_folded = self.sidebar.is_folded() && self.current_view() == View::Table;
+        let is_folded = self.sidebar.is_folded() && self.current_view() == View::Table && !self.course.is_open();
         html! {
             <div class={classes!("page", is_folded.then_some("details-folded"))}>
                 <div key="header" class={classes!("top", self.runs.is_attempt().then_some("in-exercise"))}>
@@ -100,12 +100,12 @@ impl Lab {
         let has_bar = history.is_none();
         let main_view = history
             .or_else(|| self.diagram.view(session, &snapshot.live, self.course.hides_explanations(), act))
-            .or_else(|| self.cluster.view_table(snapshot, act))
+            .or_else(|| self.cluster.view_table(snapshot, locks.clone(), act))
             .unwrap_or_else(|| self.cluster.view_stage(session, snapshot, locks.clone(), act));
         let tools = if self.diagram.is_shown() {
             self.diagram.view_legend(session)
         } else {
-            self.cluster.view_tools(session, snapshot, locks.clone(), act)
+            self.cluster.view_tools(snapshot, locks.clone(), act)
         };
         let class = classes!(
             "center",
@@ -135,7 +135,7 @@ impl Lab {
         let view = self.current_view();
         let status = if view == View::Table {
             let toggle = self.sidebar.view_toggle(!self.monitor.violations().is_empty(), &self.act);
-            html! { <>{ self.story.view_design(snapshot) }{ toggle }</> }
+            html! { <>{ self.story.view_design(snapshot) }if !self.course.is_open() { { toggle } }</> }
         } else {
             self.cluster.view_status(self.runs.session(), snapshot, self.playback.can_follow_updates(), &self.act)
         };
@@ -202,6 +202,7 @@ impl Lab {
             Dialog::Help => dialogs::help::draw(Some(&view), &act),
             Dialog::Partition => html! { <PartitionDialog key="partition" {view} {act} /> },
             Dialog::History(source) => html! { <HistoryDialog key="history" source={source.clone()} {act} /> },
+            Dialog::Backup(question) => dialogs::backup::draw(question, &act),
             Dialog::Why => self.analyses.view_why(&act),
             Dialog::Search(searched) => dialogs::search::draw(searched, &act),
             Dialog::Share { page, host, run, .. } => dialogs::share::draw(*page, *host, run, &act),

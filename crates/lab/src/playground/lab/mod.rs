@@ -12,7 +12,7 @@ use yew::{Callback, NodeRef};
 
 use super::InitialRuns;
 use crate::act::Act;
-use crate::act::spacetime::View;
+use crate::act::spacetime::{SpaceTimeAct, View};
 use crate::analyses::Analyses;
 use crate::browser::dom;
 use crate::browser::ticker::Ticker;
@@ -32,6 +32,7 @@ use crate::opening::opener::Opener;
 use crate::panes::sidebar::Sidebar;
 use crate::playback::Playback;
 use crate::policy::panels::PolicyPanels;
+use crate::route;
 use crate::runs::{self, Runs};
 use crate::saved_runs::{self, SavedRuns, ViewSettings};
 use crate::spacetime::panel::DiagramPanel;
@@ -59,6 +60,8 @@ pub(super) struct Lab {
     course: CourseMode,
     comparison: ComparisonMode,
 
+    /// The view that the page's address asks for.
+    linked_view: Option<View>,
     is_index_slice_pending: bool,
     tasks: Vec<Task>,
     /// The element around the stage, the table or the diagram.
@@ -72,6 +75,11 @@ impl Lab {
         let runs = Runs::new(initial.runs.take().unwrap_or_else(runs::default_branches));
         let monitor = Monitor::new(runs.session());
         let settings = ViewSettings::load();
+        let linked_view =
+            dom::parameter("view").and_then(|name| route::view(&name).map_err(|error| out.error(error)).ok());
+        if linked_view == Some(View::SpaceTime) {
+            out.later(Act::SpaceTime(SpaceTimeAct::Show(View::SpaceTime)));
+        }
         let mut lab = Self {
             playback: Playback::new(!initial.is_restored && !Ticker::is_motion_reduced(), settings.speed),
             opener: Opener::default(),
@@ -89,6 +97,7 @@ impl Lab {
             engine_notice: EngineNotice::default(),
             course: CourseMode::default(),
             comparison: ComparisonMode::default(),
+            linked_view,
             is_index_slice_pending: false,
             tasks: Vec::new(),
             container: NodeRef::default(),
@@ -157,9 +166,10 @@ impl Lab {
         ViewSettings { speed: self.playback.speed(), layouts: self.cluster.layouts().clone() }.save();
     }
 
-    /// An exercise has only the stage, whose controls show its locks.
+    /// The table's caption could answer an exercise's open question.
     fn can_show_table(&self) -> bool {
-        !self.course.is_open() && table::has_room(&self.monitor.snapshot().live)
+        let is_allowed = !self.course.is_open() || (self.runs.is_attempt() && !self.course.hides_explanations());
+        is_allowed && table::has_room(&self.monitor.snapshot().live)
     }
 
     /// The view that is shown unless the space-time diagram is.

@@ -11,8 +11,8 @@ use crate::copies::change::{CopyChange, adapt_new_file};
 use crate::effect::{Effect, Effects};
 use crate::export::ExportSource;
 use crate::opening::link;
-use crate::restart;
 use crate::stage::service;
+use crate::{backup, restart};
 
 impl Lab {
     /// Lets the course and the comparison intercept a message; returns whether to render.
@@ -84,6 +84,8 @@ impl Lab {
                 self.apply(Command::Write { file, content, placement: Placement::EveryServer }, out);
             }
             Act::OnFile(action) => out.push(Effect::SendAsUser(Act::Apply(action.command(session, &snapshot.live)))),
+            Act::Backup(task) => backup::update(task, session, out),
+            Act::Follow(offered) => self.cluster.follow(offered, session, out),
             // Without a leader, P partitions the network even while a server has the focus.
             Act::OnServer(_, ServerAct::Promote) if !session.description().has_leader() => {
                 out.push(Effect::SendAsUser(Act::Open(Dialog::Partition)));

@@ -47,7 +47,13 @@ impl Lab {
     pub(super) fn sync_table(&mut self) -> bool {
         let snapshot = self.monitor.snapshot();
         if self.current_view() == View::Table {
-            return self.cluster.sync_table(self.runs.session(), snapshot, self.playback.speed());
+            self.cluster.set_undoes_kill(self.runs.undoes_kill());
+            return self.cluster.sync_table(
+                self.runs.session(),
+                snapshot,
+                self.playback.speed(),
+                self.runs.is_attempt(),
+            );
         }
         let out = &mut Effects::default();
         let was_shown = self.cluster.hide_table(snapshot, out);

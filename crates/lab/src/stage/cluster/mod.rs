@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world;
-use replicarium_player::table::{self, FILES_LIMIT, Overview, SERVERS_LIMIT};
+use replicarium_player::table::{self, FILES_LIMIT, Overview, SERVERS_LIMIT, UndoState};
 use replicarium_player::view::picture_of_table;
-use replicarium_player::view::table::move_messages;
+use replicarium_player::view::table::{Offered, move_messages};
 use replicarium_session::Session;
 use replicarium_stage::export::{Drawing, Surroundings};
 use replicarium_stage::layout::Adjustments;
@@ -17,7 +17,7 @@ use yew::NodeRef;
 use super::arrangement::{self, Move};
 use super::handle::Handle;
 use super::snapshot::Snapshot;
-use crate::act::Act;
+use crate::act::{Act, BranchAct, PlaybackAct};
 use crate::browser::dom;
 use crate::effect::{Effect, Effects};
 use crate::labels::Shared;
@@ -37,6 +37,7 @@ pub(crate) struct ClusterView {
     /// The newest view when the table was made.
     table_source: Option<Shared<world::View>>,
     table_root: NodeRef,
+    undo: UndoState,
 }
 
 impl ClusterView {
@@ -54,6 +55,33 @@ impl ClusterView {
 
     pub(crate) fn prefer_table(&mut self, prefers_table: bool) {
         self.prefers_table = prefers_table;
+    }
+
+    pub(crate) fn set_undoes_kill(&mut self, undoes_kill: bool) {
+        self.undo.undoes_kill = undoes_kill;
+    }
+
+    pub(crate) fn forget_rescue(&mut self) {
+        self.undo.rescue = None;
+    }
+
+    pub(crate) fn follow(&mut self, offered: Offered, session: &Session, out: &mut Effects) {
+        let act = match offered {
+            Offered::Give(command) => Act::Apply(command),
+            Offered::Backup(task) => Act::Backup(task),
+            Offered::Rescue(rescue) => {
+                self.undo.rescue = Some(rescue);
+                Act::Branch(BranchAct::Undo)
+            }
+            Offered::BackToNow => {
+                let last_action = session.commands().last().map_or(session.end(), |timed| timed.at);
+                Act::Playback(PlaybackAct::Seek(session.end().max(last_action)))
+            }
+        };
+        out.push(Effect::SendAsUser(act));
+        // The next advice waits for what this action does.
+        out.play();
+        out.focus_if_lost("[data-testid=play]");
     }
 
     pub(crate) fn select(&mut self, server: Option<ServerId>, out: &mut Effects) {
@@ -97,7 +125,13 @@ impl ClusterView {
     }
 
     /// Returns whether the table has changed.
-    pub(crate) fn sync_table(&mut self, session: &Session, snapshot: &Snapshot, speed: usize) -> bool {
+    pub(crate) fn sync_table(
+        &mut self,
+        session: &Session,
+        snapshot: &Snapshot,
+        speed: usize,
+        is_exercise: bool,
+    ) -> bool {
         // At higher speeds, every frame has other messages.
         let follows_messages = speed > REAL_TIME && !snapshot.is_crowded();
         if let Some(shown) = &self.table
@@ -107,7 +141,8 @@ impl ClusterView {
             return false;
         }
         self.table_source = Some(snapshot.live.clone());
-        let overview = Overview::of(session);
+        let overview =
+            if is_exercise { Overview::of_exercise(session) } else { Overview::with_undo(session, &self.undo) };
         let has_changed = self.table.as_deref() != Some(&overview);
         if has_changed {
             self.table = Some(Shared::new(overview));

@@ -30,10 +30,10 @@ impl ClusterView {
     }
 
     /// The table, if it is the current view.
-    pub(crate) fn view_table(&self, snapshot: &Snapshot, act: &Callback<Act>) -> Option<Html> {
+    pub(crate) fn view_table(&self, snapshot: &Snapshot, locks: Locks, act: &Callback<Act>) -> Option<Html> {
         let overview = self.table.clone()?;
         Some(html! {
-            <LabTable key="table" {overview} frame={snapshot.frame()} root={self.table_root.clone()} selected={self.selected} act={act.clone()} />
+            <LabTable key="table" {overview} frame={snapshot.frame()} root={self.table_root.clone()} selected={self.selected} {locks} act={act.clone()} />
         })
     }
 
@@ -53,12 +53,12 @@ impl ClusterView {
         html! { <>{ status }{ for reset }</> }
     }
 
-    pub(crate) fn view_tools(&self, session: &Session, snapshot: &Snapshot, locks: Locks, act: &Callback<Act>) -> Html {
-        let backup =
-            self.table.as_ref().and_then(|_| session.backups().into_iter().next()).map(|one| one.settings.name);
+    pub(crate) fn view_tools(&self, snapshot: &Snapshot, locks: Locks, act: &Callback<Act>) -> Html {
+        // An exercise's scenario can't get another backup.
+        let can_back_up = self.table.is_some() && locks.is_empty();
         html! {
             <Tools key="tools" can_heal={faults::is_anything_to_heal(&snapshot.last_changed)} service={service::only(&snapshot.last_changed)}
-                protocol={snapshot.scene.protocol} topology={snapshot.scene.topology} {backup} {locks} act={act.clone()} />
+                protocol={snapshot.scene.protocol} topology={snapshot.scene.topology} {can_back_up} {locks} act={act.clone()} />
         }
     }
 }

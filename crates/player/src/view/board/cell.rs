@@ -22,7 +22,7 @@ impl Face {
     }
 
     /// On a phone, the cells are apart from their rows' names.
-    fn of(row: &Row, class: &'static str, content: Option<Html>, remark: Option<&'static str>) -> Self {
+    fn of(row: &Row, class: &'static str, content: Option<Html>, remark: Option<Html>) -> Self {
         let content = html! {
             <>
                 <small class="board-cell-name" aria-hidden="true" translate="no">{ visible(&row.name).to_string() }</small>
@@ -34,8 +34,22 @@ impl Face {
     }
 }
 
-fn face(Props { row, primary_mark, names, request, .. }: &Props, Cell { server, state, label }: &Cell) -> Face {
-    let without_copy = |class, remark| Face::of(row, class, None, Some(remark));
+/// The line below a cell's contents: the file's badge or the server's role, and these notes.
+fn remark(Props { row, roles, awaits_badge, .. }: &Props, cell: &Cell, notes: &[Option<&str>]) -> Option<Html> {
+    let notes = notes.iter().flatten().copied().collect::<Vec<_>>().join(", ");
+    match roles.filter(|_| row.exists() && row.protocol.has_leader()) {
+        Some(roles) if row.primary == Some(cell.server) => Some(html! {
+            <><span class={classes!("board-badge", awaits_badge.then_some("is-vacant"))}>{ roles.leader }</span>{ format!(" {notes}") }</>
+        }),
+        _ if !notes.is_empty() => Some(notes.into()),
+        roles => roles.map(|roles| cell.station.unwrap_or(roles.follower).into()),
+    }
+}
+
+fn face(props: &Props, cell: &Cell) -> Face {
+    let Props { row, names, request, .. } = props;
+    let Cell { server, state, label, text, .. } = cell;
+    let without_copy = |class, note| Face::of(row, class, None, remark(props, cell, &[Some(note)]));
     match state {
         CellState::Free if request.is_some() => {
             Face::empty("is-free", &format!("Copy {} to {}", visible(&row.name), names.label(*server)))
@@ -49,12 +63,12 @@ fn face(Props { row, primary_mark, names, request, .. }: &Props, Cell { server, 
         }
         CellState::Gone => without_copy("is-gone", "gone"),
         CellState::Copy { content, flaw } => {
-            let content = label.clone().map_or_else(|| preview(content), |text| html! { <b>{ text }</b> });
-            let role = match row.primary {
-                Some(primary) => primary_mark.filter(|_| primary == *server),
-                None => primary_mark.and(row.protocol.roles()).map(|roles| roles.follower),
+            let content = match (text.clone(), label.clone()) {
+                (Some(text), _) => html! { <b dir="auto" translate="no">{ text }</b> },
+                (None, Some(label)) => html! { <b>{ label }</b> },
+                (None, None) => preview(content),
             };
-            let remark = flaw.map(flaw_label).or(role);
+            let remark = remark(props, cell, &[label.as_deref().filter(|_| text.is_some()), flaw.map(flaw_label)]);
             Face::of(row, if flaw.is_some() { "is-flawed" } else { "is-fresh" }, Some(content), remark)
         }
     }
@@ -68,7 +82,13 @@ pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
     let is_free = *state == CellState::Free;
     let is_meant = is_free && meant.clone().map(Request::Give) == asked;
     let is_tried = trial.as_ref().is_some_and(|trial| trial.killed.contains(server));
-    let class = classes!("board-cell", class, is_meant.then_some(MEANT), is_tried.then_some("is-discounted"));
+    let class = classes!(
+        "board-cell",
+        class,
+        is_meant.then_some(MEANT),
+        is_tried.then_some("is-discounted"),
+        cell.is_highlighted.then_some("is-highlighted")
+    );
     let id = asked.is_some().then(|| format!("copy-{server}-{}", visible(&row.name)));
     let Some(request) = request else { return read_only(class, id, content) };
     let disabled = asked.is_none().then_some("true");
@@ -93,7 +113,7 @@ pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .
             row,
             if *is_being_backed_up { "is-coming" } else { "is-fresh" },
             Some(preview(kept)),
-            backup.as_ref().map(|_| "Restore"),
+            backup_remark(row, backup.is_some()),
         ),
     };
     let is_kept = row.backup.is_some();
@@ -105,7 +125,7 @@ pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .
         class,
         is_meant.then_some(MEANT),
         trial.is_some().then_some("is-ignored"),
-        backup.is_some().then_some("is-restorable")
+        row.is_backup_older.then_some("is-older")
     );
     let id = is_kept.then(|| format!("backup-{}", visible(&row.name)));
     let Some(backup) = backup else { return read_only(class, id, content) };
@@ -116,6 +136,17 @@ pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .
             <button type="button" tabindex="-1" {class} aria-disabled={disabled} aria-description={visible(&row.name).to_string()} data-testid={id} {onclick}>{ content }</button>
         </div>
     }
+}
+
+fn backup_remark(row: &Row, can_restore: bool) -> Option<Html> {
+    (row.is_backup_older || can_restore).then(|| {
+        html! {
+            <>
+                if row.is_backup_older { <strong>{ "older " }</strong> }
+                if can_restore { <u>{ "Restore" }</u> }
+            </>
+        }
+    })
 }
 
 fn flaw_label(flaw: Flaw) -> &'static str {

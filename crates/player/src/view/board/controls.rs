@@ -1,14 +1,17 @@
 //! What can be pressed in a table.
 
 use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 use crate::board::request::Request;
 
 /// What a visitor asks of the backup's column.
-#[derive(Clone, Copy)]
-pub(in crate::view) enum BackupRequest {
+#[derive(Clone, Copy, Debug)]
+pub enum BackupRequest {
+    /// Makes a new backup.
     Snapshot,
+    /// Restores this file.
     Restore(FileId),
 }
 
@@ -27,4 +30,12 @@ pub(in crate::view) struct Controls<'a> {
     pub(in crate::view) request: Option<&'a Callback<Request>>,
     pub(in crate::view) backup: Option<&'a Callback<BackupRequest>>,
     pub(in crate::view) offered: &'a [OfferedButton],
+    pub(in crate::view) is_locked: Option<&'a Callback<Command, bool>>,
+}
+
+impl Controls<'_> {
+    /// The `aria-disabled` value of a command's button. A press on a locked button says why it is locked.
+    pub(super) fn lock(self, command: &Command) -> Option<&'static str> {
+        self.is_locked?.emit(command.clone()).then_some("true")
+    }
 }

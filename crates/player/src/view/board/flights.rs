@@ -135,7 +135,12 @@ impl<'a> Layout<'a> {
     /// The badge comes from above the old primary, which hands nothing over.
     fn badge(&self, transfer: &Transfer, share: f64) -> Option<Point> {
         let start = Point { x: self.middle(transfer.from)?, y: self.lanes.top() + LIFTED * self.lanes.height() };
-        let end = Label::of(self.roles.get(column(self.board, transfer.to)?)?).centre;
+        let mut end = Label::of(self.roles.get(column(self.board, transfer.to)?)?).centre;
+        if self.board.has_roles_in_cells()
+            && let Some(row) = self.board.shown_rows().position(|row| transfer.brings_badge_of(row))
+        {
+            end.y = Label::of(self.cells.get(row)?).centre.y.max(self.rows_top).min(self.rows_bottom);
+        }
         Some(Point { x: between(start, end, share).x, y: between(start, end, share.powi(3)).y })
     }
 

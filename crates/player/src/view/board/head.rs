@@ -48,7 +48,7 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let button = main_button(table, column, controls);
     let class = classes!("board-server", column_class(table, column), column.is_narrow.then_some("is-narrow"));
     html! {
-        <div key={server.0} class="board-place" role="columnheader" tabindex={button.is_none().then_some("-1")}>
+        <div key={server.0} class={classes!("board-place", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" tabindex={button.is_none().then_some("-1")}>
             <div {class} data-testid={format!("server-{server}")} data-status={status} data-role={role}>
                 <b translate="no">{ name.clone() }</b>
                 <small class={role_class}>{ shown_role }</small>
@@ -70,6 +70,7 @@ fn main_button(table: &Table, column: &Column, controls: Controls<'_>) -> Option
     let offered = controls.offered.iter().find(|button| button.server == server);
     let is_meant = table.advice.meant.as_ref() == Some(&command);
     let is_next = offered.map_or(is_meant && table.advice.offer.is_none(), |button| button.is_next);
+    let lock = controls.lock(&command);
     let onclick = match offered {
         Some(button) => button.onclick.clone(),
         None => controls.request?.reform(move |_| Request::Give(command.clone())),
@@ -77,7 +78,7 @@ fn main_button(table: &Table, column: &Column, controls: Controls<'_>) -> Option
     let class = classes!("board-kill", is_meant.then_some(MEANT), is_next.then_some("next"));
     let name = table.board.names.label(server);
     Some(html! {
-        <button type="button" tabindex="-1" {class} aria-label={format!("{label} {name}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
+        <button type="button" tabindex="-1" {class} aria-disabled={lock} aria-label={format!("{label} {name}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
     })
 }
 

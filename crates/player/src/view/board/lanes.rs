@@ -46,7 +46,7 @@ pub(super) fn column(board: &Board, place: Place) -> Option<usize> {
 /// Where the lane towards another place meets a column.
 fn foot(board: &Board, place: Place, other: Place) -> Option<f64> {
     let index = column(board, place)?;
-    let is_primary = matches!(place, Place::Server(server) if board.is_primary(server));
+    let is_primary = matches!(place, Place::Server(server) if board.leads_a_file(server));
     let side = if column(board, other) > Some(index) { 1.0 } else { -1.0 };
     let offset = if is_primary { side * PRIMARY_OFFSET } else { 0.0 };
     Some(100.0 * across(board, place, 0.5 + offset)?)

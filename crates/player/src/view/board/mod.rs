@@ -17,7 +17,8 @@ mod row_props;
 use replicarium_engine::world::Command;
 use yew::prelude::*;
 
-pub(super) use self::controls::{BackupRequest, Controls, OfferedButton};
+pub use self::controls::BackupRequest;
+pub(super) use self::controls::{Controls, OfferedButton};
 use self::grid::Grid;
 use self::row::FileRow;
 use crate::advice::{Advice, Offer, Step};
@@ -38,23 +39,24 @@ pub(super) fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Htm
     let has_count = board.is_adjustable();
     let has_backup_column = table.backup_age.is_some();
     let files = board.shown_rows().count();
-    let frames = board.columns.iter().map(|column| html! { <div class={head::column_class(table, column)} /> });
+    let frames = board.columns.iter().map(|column| html! { <div class={classes!(head::column_class(table, column), column.is_highlighted.then_some("is-highlighted"))} /> });
     let frames = frames.chain(has_backup_column.then(|| html! { <div class="is-backup" /> }));
-    let primary_mark = (board.has_several_primaries() || board.has_partial_primary()).then_some(board.roles.leader);
+    let roles = board.has_roles_in_cells().then_some(board.roles);
     let meant = table.advice.meant.as_ref();
     let rows = board.shown_rows().map(|row| {
         let watched_at = (table.watched == Some(row.file)).then_some(table.actions);
         let is_being_backed_up =
             table.transfers.iter().any(|one| one.to == Place::Backup && one.file == Some(row.file));
+        let awaits_badge = table.transfers.iter().any(|one| one.brings_badge_of(row));
         html! {
-            <FileRow key={row.file.0} row={row.clone()} {primary_mark} {has_count} names={board.names.clone()} request={controls.request.cloned()}
+            <FileRow key={row.file.0} row={row.clone()} {roles} {awaits_badge} {has_count} names={board.names.clone()} request={controls.request.cloned()}
                 {has_backup_column} {is_being_backed_up} trial={table.trials.current.clone()}
                 backup={controls.backup.cloned()} meant={meant.cloned()} {watched_at} />
         }
     });
     html! {
         <>
-            <Grid class={classes!("board", (!has_count).then_some("fixed-copies"))} columns={lanes::widths(board)} rows={files}>
+            <Grid class={classes!("board", (!has_count).then_some("fixed-copies"), table.is_client_highlighted.then_some("highlights-client"))} columns={lanes::widths(board)} rows={files}>
                 <div class="board-sheet" ref={root}>
                     <div class="board-top">{ lanes::draw(table) }{ head::draw(table, controls) }</div>
                     <div class="board-body">
@@ -64,12 +66,12 @@ pub(super) fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Htm
                     { flights::draw(table) }
                 </div>
             </Grid>
-            { controls.request.map(|request| foot(table, request)) }
+            { controls.request.map(|request| foot(table, request, controls.lock(&ADD_SERVER))) }
         </>
     }
 }
 
-fn foot(table: &Table, request: &Callback<Request>) -> Html {
+fn foot(table: &Table, request: &Callback<Request>, lock: Option<&'static str>) -> Html {
     let is_short = table.board.shown_rows().count() <= FEW_FILES;
     let warnings = table.board.warnings();
     // A long list scrolls.
@@ -79,7 +81,8 @@ fn foot(table: &Table, request: &Callback<Request>) -> Html {
     html! {
         <div class="board-foot">
             <p class={classes!("board-warnings", is_short.then_some("unseen"))} {tabindex} data-testid="warnings">{ verbatim(&warnings) }</p>
-            <button type="button" class={classes!("board-add", is_offered.then_some("is-offered"))} data-testid="add" {onclick}>{ "Add a server" }</button>
+            if let Some(legend) = table.legend.clone() { <p class="board-legend" data-testid="table-legend">{ legend }</p> }
+            <button type="button" class={classes!("board-add", is_offered.then_some("is-offered"))} aria-disabled={lock} data-testid="add" {onclick}>{ "Add a server" }</button>
         </div>
     }
 }

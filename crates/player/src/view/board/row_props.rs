@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use replicarium_engine::notation::Names;
+use replicarium_engine::replication::Roles;
 use replicarium_engine::world::Command;
 use yew::prelude::*;
 
@@ -11,10 +12,13 @@ use crate::board::row::Row;
 use crate::board::trial::Trial;
 
 #[derive(PartialEq, Properties)]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct Props {
     pub(super) row: Rc<Row>,
-    /// The word for a primary, if the files have different ones, so that each row has to show its own.
-    pub(super) primary_mark: Option<&'static str>,
+    /// The names of the roles, if each row has to show its own.
+    pub(super) roles: Option<Roles>,
+    /// Whether the badge is still on its way to the new primary.
+    pub(super) awaits_badge: bool,
     /// Whether the row has the − and + buttons for its number of copies.
     pub(super) has_count: bool,
     pub(super) has_backup_column: bool,

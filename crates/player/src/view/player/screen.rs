@@ -72,7 +72,7 @@ impl Screen<'_> {
         board::draw(
             table,
             &self.nodes.board,
-            board::Controls { request: Some(&self.callbacks.request), backup, offered: &[] },
+            board::Controls { request: Some(&self.callbacks.request), backup, ..board::Controls::default() },
         )
     }
 

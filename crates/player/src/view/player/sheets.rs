@@ -4,10 +4,10 @@ use replicarium_engine::text::listed;
 use yew::prelude::*;
 
 use super::screen::Screen;
-use crate::board::backup::RestorePreview;
 use crate::parts::{part, with_reader};
 use crate::player::dialog::Sheet;
 use crate::player::task::{TASKS, Tasks};
+use crate::view::backup_question;
 use crate::view::verbatim::verbatim;
 
 #[derive(Clone, Copy)]
@@ -20,8 +20,8 @@ part!(pub(super) GUIDE: GuidePart in guide = with_reader(GuidePart { tasks: TASK
 
 pub(super) fn title(sheet: &Sheet) -> &'static str {
     match sheet {
-        Sheet::Restore(_) => "Restore the backup",
-        Sheet::Replace(_) => "Replace the backup?",
+        Sheet::Restore(_) => backup_question::RESTORE_TITLE,
+        Sheet::Replace(_) => backup_question::REPLACE_TITLE,
         Sheet::Recap => "What you saw",
         Sheet::Undo(_) => "Undo a captioned action?",
         Sheet::Leave { .. } => "Leave your files behind?",
@@ -32,13 +32,8 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
     let buttons: Html = sheet.controls().into_iter().map(|control| screen.button(control, false)).collect();
     let question = match sheet {
         Sheet::Recap => return recap(buttons),
-        Sheet::Restore(preview) => restore(preview),
-        Sheet::Replace(files) => html! {
-            <>
-                <p>{ "This page keeps one backup, so a new one replaces the old one." }</p>
-                <p class="bad">{ format!("Only the old one has {}.", listed(files)) }</p>
-            </>
-        },
+        Sheet::Restore(preview) => backup_question::restore(preview),
+        Sheet::Replace(files) => backup_question::replace(files),
         Sheet::Leave { files, is_saved, .. } => html! {
             <>
                 <p>{ "This opens another run, which doesn't have what you wrote here." }</p>
@@ -58,25 +53,6 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
         },
     };
     html! { <>{ question }<div class="actions">{ buttons }</div></> }
-}
-
-fn restore(preview: &RestorePreview) -> Html {
-    let line = |class: &'static str, effect: &str, files: &[String]| {
-        (!files.is_empty()).then(|| html! { <p {class}>{ format!("{effect} {}.", listed(files)) }</p> })
-    };
-    html! {
-        <>
-            if preview.only.is_some() {
-                <p>{ "This takes one file back to the time of the backup. The others stay as they are." }</p>
-            } else {
-                <p>{ "This takes every file back to the time of the backup." }</p>
-            }
-            if preview.is_empty() { <p>{ "There is no change to undo." }</p> }
-            { line("good", "It brings back", &preview.recovered) }
-            { line("bad", "It undoes your newer writes of", &preview.reverted) }
-            { line("bad", "It deletes the files that are not in the backup:", &preview.removed) }
-        </>
-    }
 }
 
 /// The course's first two lessons repeat the guide, so this leads to the third.

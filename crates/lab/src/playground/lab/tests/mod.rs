@@ -3,3 +3,4 @@
 mod course;
 mod driver;
 mod runs;
+mod table;

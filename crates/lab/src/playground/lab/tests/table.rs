@@ -1,0 +1,53 @@
+//! The view in which the lab opens, and the table's backup.
+
+use replicarium_engine::sim::Content;
+use replicarium_engine::world::Command;
+use replicarium_player::table::backup::{BackupQuestion, BackupTask};
+
+use crate::act::spacetime::View;
+use crate::act::{Act, BranchAct, Dialog, RestartAct};
+use crate::playground::lab::Lab;
+
+#[test]
+fn the_lab_opens_on_the_table_unless_the_topology_is_the_subject() {
+    let mut lab = Lab::with_scenario("at-work");
+    assert_eq!(lab.current_view(), View::Table);
+    for (slug, view) in [
+        ("chain", View::Stage),
+        ("three-copies", View::Table),
+        ("split-brain", View::Stage),
+        ("gitlab-2017", View::Table),
+        ("raft-election", View::Stage),
+        ("ack-none", View::Table),
+        ("active-standby", View::Stage),
+    ] {
+        lab.send(Act::Restart(RestartAct::BuiltIn(slug.to_owned())));
+        assert_eq!(lab.current_view(), view, "{slug}");
+    }
+}
+
+#[test]
+fn a_challenge_keeps_its_picture_in_the_lab() {
+    for (id, view) in [("lose-an-ok", View::Table), ("stop-all-writes", View::Stage)] {
+        let mut lab = Lab::with_scenario("at-work");
+        lab.open_exercise(id);
+        assert_eq!(lab.current_view(), view, "{id}");
+    }
+}
+
+#[test]
+fn the_first_backup_continues_the_run_and_the_next_asks_before_it_drops_a_file() {
+    let mut lab = Lab::with_scenario("at-work");
+    lab.send(Act::Store("mine.txt".to_owned(), Content::new(b"Hire me")));
+    lab.play_for(500);
+    let clock = lab.clock();
+    lab.send(Act::Backup(BackupTask::BackUp));
+    assert_eq!(lab.clock(), clock);
+    assert_eq!(lab.runs.session().backups()[0].files.len(), 4);
+    lab.send(Act::Apply(Command::Delete { file: "mine.txt".to_owned() }));
+    lab.play_for(500);
+    lab.send(Act::Backup(BackupTask::BackUp));
+    assert_eq!(lab.dialogs.current(), Some(&Dialog::Backup(BackupQuestion::Replace(vec!["mine.txt".to_owned()]))));
+    lab.send(Act::Branch(BranchAct::Undo));
+    assert_eq!(lab.dialogs.current(), None);
+}

@@ -1,0 +1,57 @@
+//! The front page's advice, for a run in the lab.
+
+use replicarium_engine::world::{Command, View};
+use replicarium_session::Session;
+
+use crate::advice::{Advice, Rescue, Situation, Step, hint};
+use crate::board::Board;
+use crate::board::origin::given;
+use crate::board::row::{CellState, Row, Status};
+use crate::timeline::AFTER_ACTION;
+
+/// What advice depends on, apart from the run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct UndoState {
+    /// Whether *Undo* would take back a kill.
+    pub undoes_kill: bool,
+    /// The loss that the user has taken back, on the table's advice.
+    pub rescue: Option<Rescue>,
+}
+
+pub(super) fn of(session: &Session, view: &View, board: &Board, undo: &UndoState, is_as_on_front_page: bool) -> Advice {
+    let loss = last_loss(session, board).filter(|_| undo.undoes_kill);
+    let situation = Situation {
+        loss: loss.as_ref(),
+        rescue: undo.rescue.as_ref(),
+        ..Situation::of(session, view, board, is_at_rest(session, view))
+    };
+    let advice = if situation.is_replay() {
+        Advice::with_step("This is a replay. An action now starts a new branch.", "Back to now", Step::BackToNow)
+    } else if is_as_on_front_page {
+        situation.advice(|| None)
+    } else {
+        // An outage comes first, since a restore or a new copy would have to wait for its end.
+        let is_available = board.files().all(|row| row.status != Status::Unavailable);
+        situation.recovery().filter(|_| is_available).unwrap_or_else(|| hint::beside_table(session, view, board))
+    };
+    Advice { meant: None, ..advice }
+}
+
+/// A file that the last command has destroyed, and that one more copy would have saved.
+fn last_loss(session: &Session, board: &Board) -> Option<Rescue> {
+    let mut commands = given(session);
+    let Command::Kill { server } = *commands.next_back()? else { return None };
+    if commands.any(|earlier| [Command::Kill { server }, Command::Wipe { server }].contains(earlier)) {
+        return None;
+    }
+    let was_hit = |row: &Row| row.cells.iter().any(|cell| cell.server == server && cell.state == CellState::Gone);
+    let mut adjustable = board.files().filter(|row| row.wanted.is_some() && row.protocol.has_appointed_leader());
+    let row = adjustable.find(|row| row.status == Status::Lost && was_hit(row))?;
+    Some(Rescue { file: row.name.clone(), server })
+}
+
+/// Whether the cluster has had the time to do all that it does by itself.
+fn is_at_rest(session: &Session, view: &View) -> bool {
+    let last_action = session.commands()[..session.given()].last().map_or(session.start(), |timed| timed.at);
+    view.now >= last_action + AFTER_ACTION && view.operations.iter().all(|operation| operation.ended.is_some())
+}
