@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::{Ended, ended, program, replicarium};
 
 /// Names in the traces of f00cbcb, and their replacements. A field can't have both values, so
-/// `docs/reference/upgrading.md` has an upgrade step for each.
+/// `CHANGELOG.md` has an upgrade step for each.
 const UPGRADES: [(&str, &str); 3] = [
     ("LeadsCouncil", "CoordinatorElected"),
     ("MessageDoubled", "MessageDuplicated"),

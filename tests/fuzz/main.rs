@@ -1,7 +1,7 @@
 //! External input is either accepted or rejected with a message, and accepted input runs without breaking an invariant.
 //!
 //! Each target replays its crashes in `__fuzz__/` and then tries some random inputs, and `corpus` samples its archive.
-//! docs/contributing/testing.md says how to let a fuzzer look for more.
+//! `tests/README.md` says how to let a fuzzer look for more.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod corpus;

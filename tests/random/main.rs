@@ -6,7 +6,7 @@
 //! cluster must recover ([`settle`]). A failing run prints its seed, is shrunk ([`shrink`]) and is saved as a scenario
 //! ([`scenario_file`]). The same goes for Raft, quorums and erasure coding, whose runs are [`scripted`]. [`claims`]
 //! checks what the product says about such runs, and an outside [`observer`] what it calls fine. See
-//! docs/contributing/testing.md for the commands. A few seeds of each family also run as Wasm.
+//! `README.md` for the commands. A few seeds of each family also run as Wasm.
 
 mod ack_levels;
 mod agreement;

@@ -1,5 +1,7 @@
 //! The links between the manual's pages, and those to the site.
 
+use std::collections::BTreeSet;
+
 use replicarium::exercise::text_of;
 use replicarium::session::Scenario;
 
@@ -15,7 +17,12 @@ fn anchors(page: &str) -> Vec<String> {
 #[test]
 fn every_link_leads_to_a_file_and_a_heading() {
     let mut broken = Vec::new();
-    for path in pages() {
+    let mut unread = pages();
+    let mut seen = BTreeSet::new();
+    while let Some(path) = unread.pop() {
+        if !seen.insert(path.canonicalize().expect("the page exists")) {
+            continue;
+        }
         let page = read(&path);
         let prose: String = page.split('`').step_by(2).collect();
         let targets = prose.split("](").skip(1).filter_map(|rest| rest.split(')').next());
@@ -24,6 +31,9 @@ fn every_link_leads_to_a_file_and_a_heading() {
             let file = if file.is_empty() { path.clone() } else { path.with_file_name(file) };
             if !file.exists() || !(anchor.is_empty() || anchors(&read(&file)).iter().any(|found| found == anchor)) {
                 broken.push(format!("{}: {target}", path.display()));
+            } else if file.ends_with("README.md") {
+                // The manual leaves details to the pages beside the code.
+                unread.push(file);
             }
         }
     }

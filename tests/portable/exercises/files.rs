@@ -76,8 +76,10 @@ fn the_page_for_teachers_lists_every_exercise() {
 
 fn page_for_teachers(exercises: &[Exercise]) -> String {
     let mut text = "# What each lesson teaches\n\n\
-                    This page is generated from the files in [`exercises/`](../../exercises). A misconception without a source is \
-                    an assumption of the exercise.\n"
+                    Each file in [`exercises/`](../../exercises) says under `[teacher]` what it teaches, which \
+                    misconceptions it addresses and what it simplifies.\n\
+                    On the site and in the npm package, those notes follow each table. A misconception without a \
+                    source is an assumption of the exercise.\n"
         .to_owned();
     for (kind, heading) in [
         (Kind::Lesson, "Lessons"),
@@ -86,20 +88,12 @@ fn page_for_teachers(exercises: &[Exercise]) -> String {
         (Kind::Diagnose, "Diagnose it"),
         (Kind::Order, "Order it"),
     ] {
-        let _ = write!(text, "\n## {heading}\n");
+        let _ = write!(text, "\n## {heading}\n\n| title | address | minutes |\n|---|---|---|\n");
         for exercise in exercises.iter().filter(|exercise| exercise.kind == kind) {
             let id = &exercise.id;
             let title = &exercise.title;
             let minutes = exercise.minutes;
-            let _ = write!(text, "\n### {title}\n\n`#/course/{id}`, {minutes} minutes.\n");
-            let Some(teacher) = &exercise.teacher else { continue };
-            let _ = write!(text, "\n- **Teaches**: {}\n", teacher.teaches);
-            for belief in &teacher.beliefs {
-                let _ = writeln!(text, "- **Misconception**: {belief}");
-            }
-            if let Some(simplified) = &teacher.simplified {
-                let _ = writeln!(text, "- **Simplified**: {simplified}");
-            }
+            let _ = writeln!(text, "| {title} | `#/course/{id}` | {minutes} |");
         }
     }
     text

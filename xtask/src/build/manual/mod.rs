@@ -2,6 +2,7 @@
 
 mod description;
 pub mod links;
+pub mod published;
 
 use std::path::Path;
 
@@ -51,7 +52,7 @@ fn prepare(project: &Project, docs: &Path, book: &Path) -> Result<()> {
     files::copy_folder(&docs.join(PICTURES), &book.join("src").join(PICTURES))?;
     files::copy(&project.root().join("static/favicon.svg"), &book.join("theme/favicon.svg"))?;
     pages(docs)?.iter().map(String::as_str).chain([CONTENTS]).try_for_each(|name| {
-        let page = links::for_site(name, &without_stills(&files::read_text(&docs.join(name))?));
+        let page = links::for_site(name, &without_stills(&published::read(docs, &docs.join(name))?));
         files::write(&book.join("src").join(name.replace("README.md", "index.md")), page)
     })
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-use crate::build::manual::{PICTURES, links};
+use crate::build::manual::{PICTURES, links, published};
 use crate::system::files;
 
 /// The folders of the checkout that the package has too, as links from a folder of `docs/`.
@@ -28,7 +28,7 @@ fn copy_pages(docs: &Path, from: &Path, to: &Path) -> Result<()> {
         if source.is_dir() {
             copy_pages(docs, &source, &copied)?;
         } else if source.extension().is_some_and(|extension| extension == "md") {
-            let page = fs::read_to_string(&source).with_context(|| format!("{} can't be read", source.display()))?;
+            let page = published::read(docs, &source)?;
             let is_left_out = |target: &str| {
                 // Another page may not have been copied yet.
                 let is_page = files::has_extension(target, "md")
