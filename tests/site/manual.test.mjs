@@ -47,9 +47,11 @@ test("a browser follows the redirects of moved pages and sections", async () => 
     ["hosting.html", "install.html#host-the-site"],
     ["hosting.html#github-pages", "install.html#github-pages"],
     ["search.html#speed", "reference/performance.html#the-search"],
+    ["reference/validation.html#split-votes", "reference/validation.html#raft-elections"],
   ]) {
     const page = await visit("about:blank");
     await page.goto(`${site.origin}/sub/manual/${earlier}`, { waitUntil: "commit" });
+    await page.waitForURL(`${site.origin}/sub/manual/${current}`);
     await page.locator("main h1").waitFor();
     assert.equal(page.url(), `${site.origin}/sub/manual/${current}`);
     await page.context().close();
