@@ -125,8 +125,10 @@ fn secret_seeds_add_to_the_public_ones_and_are_never_named() {
 fn the_lint_reports_a_neighbouring_design_that_passes_by_luck() {
     let wrong = "[[wrong]]\nbelief = \"B\"\nset = ['protocol.acks = 1', 'protocol.when_short = { go_async = \"10 ms\" }']\nmisses = [\"kept\"]\n";
     let report = replicarium(&["lint", &file("lint-luck/lucky.toml", (lucky().0 + wrong).as_bytes())]).out;
-    let lucky: Vec<&str> =
-        report.lines().filter(|line| line.contains("passes, but only by luck. Under seed 1000")).collect();
+    let lucky: Vec<&str> = report
+        .lines()
+        .filter(|line| line.contains("passes, but only by luck.") && line.contains("with seed 1000"))
+        .collect();
     assert!(lucky.iter().any(|line| line.contains("go_async = \"40 ms\"")), "{report}");
     assert!(!lucky.iter().any(|line| line.contains("[protocol.acks = 1]")), "{report}");
 }

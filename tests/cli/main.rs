@@ -38,6 +38,7 @@ mod package;
 mod parallel;
 mod programs;
 mod released;
+mod revisions;
 mod run;
 mod search;
 mod shards;

@@ -73,6 +73,44 @@ test("every prediction is visible with the whole cluster", () => withLab(dark(LA
   assert.deepEqual(hidden, []);
 }));
 
+function boxesOf(selector) {
+  const { scrollTop } = document.querySelector(".lesson-panel");
+  const boxes = [...document.querySelectorAll(selector)].map((part) => part.getBoundingClientRect());
+  return boxes.map(({ left, top, height }) => ({ left, top: top + scrollTop, height }));
+}
+
+test("on a phone the picture keeps its height, and a verdict moves no button", () => withLab({ ...PHONE, height: 664 }, exercise("erasure-coding"), async (lab) => {
+  await lab.page.emulateMedia({ reducedMotion: "reduce" });
+  await lab.locate(".lesson-stage");
+  const [{ height }] = await lab.measure(boxesOf, ".lesson-stage");
+  const assertHeight = async () => assert.equal((await lab.measure(boxesOf, ".lesson-stage"))[0].height, height);
+  for (const step of [() => answerStep(lab, "predict"), () => observe(lab), () => answerStep(lab, "happened")]) {
+    await step();
+    await assertHeight();
+  }
+  // A screen reader reads what gets the focus.
+  await lab.locate(":focus > .explain");
+  const [explanation, way] = await lab.measure(boxesOf, ".explain, [data-testid=go-on]");
+  assert.ok(explanation.top + explanation.height <= way.top, "the button comes after the explanation");
+
+  await lab.click("go-on");
+  await lab.find("moves");
+  await assertHeight();
+  const buttons = () => lab.measure(boxesOf, ".lesson-body button");
+  const before = await buttons();
+  await lab.click("move-four-two");
+  await lab.expect("move-four-two", "aria-pressed", "true");
+  assert.match(await lab.text("caption"), /^Not solved\./);
+  assert.match(await lab.textAt("[data-state=missed]"), /It survives three losses/);
+  assert.deepEqual(await buttons(), before);
+  await lab.assertAccessible();
+
+  await lab.click("move-three-three");
+  await lab.expect("move-four-two", "aria-pressed", "false");
+  assert.match(await lab.text("task-status"), /^Solved\..* Next lesson: How many nines/);
+  assert.deepEqual(await buttons(), before);
+}));
+
 test("a lesson is taken by keyboard and only the first try counts as right", () => withLab(PHONE, exercise("waiting-for-some"), async (lab) => {
   await answerByKeyboard(lab, "[data-testid=answer-v2]");
   // The run may also reach its end by itself.

@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use replicarium_course::{
     COURSE_FILE, Complaint, EXERCISE_SIZE_LIMIT_BYTES, Exercise, ExerciseError, GUESSES, GUESSING_LIMIT, Guessing,
-    Kind, Lint, Outline, REVISIONS_FOLDER, short_name,
+    Kind, Lint, Outline, Practice, REVISIONS_FOLDER, short_name,
 };
 use serde::Serialize;
 
@@ -29,6 +29,9 @@ struct FileReport {
     variants: u64,
     graded: usize,
     complaints: Vec<FindingReport>,
+    /// They don't affect the exit code.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<FindingReport>,
     /// Only for a build challenge.
     #[serde(skip_serializing_if = "Option::is_none")]
     designs: Option<DesignsReport>,
@@ -154,13 +157,15 @@ fn report(file: &str, text: &str, known: &[String]) -> FileReport {
         complaints: vec![Complaint { part: "the file".to_owned(), message: error.to_string() }],
         ..Lint::default()
     });
-    let complaints = lint.complaints.into_iter().map(|one| FindingReport { part: one.part, message: one.message });
+    let finding = |one: Complaint| FindingReport { part: one.part, message: one.message };
     let exercise = Exercise::parse(file, text).ok();
+    let task = exercise.as_ref().and_then(|exercise| exercise.lesson_plan().ok()?.practice);
     FileReport {
         file: file.to_owned(),
         variants: lint.variants,
         graded: lint.graded,
-        complaints: complaints.collect(),
+        complaints: lint.complaints.into_iter().map(finding).collect(),
+        warnings: task.iter().flat_map(Practice::warnings).map(finding).collect(),
         designs: exercise.as_ref().filter(|exercise| exercise.kind == Kind::Build).map(designs),
         // A variant that is invalid is among the complaints.
         guessing: exercise.and_then(|exercise| exercise.guessing().ok()?).map(GuessingReport::from),
@@ -210,9 +215,10 @@ fn check(file: &str, text: &str, is_known: &dyn Fn(&str) -> bool) -> Result<Lint
 
 fn lines(reports: &[FileReport]) -> String {
     let mut lines = Lines::default();
-    for FileReport { file, variants, graded, complaints, designs, guessing } in reports {
+    for FileReport { file, variants, graded, complaints, warnings, designs, guessing } in reports {
         match complaints.len() {
             0 if is_course(file) => lines.add(format_args!("{file}: no problems")),
+            0 if !warnings.is_empty() => lines.add(format_args!("{file}: {}", count(warnings.len(), "warning"))),
             0 => {
                 lines
                     .add(format_args!("{file}: no problems (variants checked: {variants}, attempts graded: {graded})"));
@@ -221,6 +227,9 @@ fn lines(reports: &[FileReport]) -> String {
         }
         for finding in complaints {
             lines.add(format_args!("    {}: {}", finding.part, finding.message));
+        }
+        for warning in warnings {
+            lines.add(format_args!("    warning: {}: {}", warning.part, warning.message));
         }
         if let Some(guessing) = guessing {
             lines.add(format_args!("    {}", guessing.sentence()));

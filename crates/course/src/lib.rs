@@ -46,7 +46,7 @@ pub use grading::grade::{CriterionGrade, Grade, Grading, grade, grade_with};
 pub use grading::secret::Secret;
 pub use grading::streak::grade_with_provenance;
 pub use id::{REVISIONS_FOLDER, is_id, revision_name, short_name};
-pub use lesson::{Details, LessonPlan, Pause, Played, Practice, PracticeAction};
+pub use lesson::{Details, GoalResult, GoalState, LessonPlan, Pause, Played, Practice, PracticeAction};
 pub use limits::{ANSWERS_LIMIT, COMMANDS_LIMIT, EXERCISE_SIZE_LIMIT_BYTES, SEEDS_LIMIT, SUBMISSION_SIZE_LIMIT_BYTES};
 pub use lint::findings::Complaint;
 pub use lint::{Lint, Linting, lint};

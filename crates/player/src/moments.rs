@@ -15,6 +15,8 @@ const RESOLUTION: Span = Span::from_millis(1);
 pub struct Moment {
     /// Its time.
     pub at: Time,
+    /// The time of its last event, which is up to a millisecond earlier.
+    pub happened_at: Time,
     /// What happens, unless the narrator's caption says it.
     pub sentence: Option<String>,
     /// Whether nothing has happened for a while.
@@ -36,13 +38,14 @@ pub fn moments(session: &Session, until: Time) -> Vec<Moment> {
         let ack = session.events().skip(known).iter().find(
             |event| matches!(event.kind, EventKind::OperationDone { operation, .. } if narrator.follows(operation)),
         );
+        let acked_at = ack.as_ref().map_or(Time::ZERO, |event| event.at);
         let sentence = ack.map(|event| session.sentence(&event));
         narrator.read(&session);
         let is_beat = narrator.number() != number;
         if is_beat || sentence.is_some() {
             let is_quiet = is_beat && *narrator.beat() == Beat::Summary;
             let sentence = if is_beat { None } else { sentence };
-            moments.push(Moment { at: session.now(), sentence, is_quiet });
+            moments.push(Moment { at: session.now(), happened_at: narrator.at().max(acked_at), sentence, is_quiet });
         }
     }
     moments

@@ -107,7 +107,7 @@ fn a_mistake_in_a_pause_or_a_task_is_named() {
             "observe.pause[2].time: expected a time after the previous pause",
         ),
         ("copies = 0", "copies = 1", "observe.pause[2]: draft.txt has no fresh copies"),
-        ("\"roles\"", "\"role\"", "hide: expected roles or ack messages, not \"role\""),
+        ("\"roles\"", "\"role\"", "hide: expected roles or ack messages or routes, not \"role\""),
         ("status = \"crashed\"", "status = \"up\"", "task.goal: it holds before the student does anything"),
         ("status = \"crashed\"", "status = \"paused\"", "task.goal: none of the 1000 shortest sequences"),
         (
@@ -141,6 +141,11 @@ fn the_key_moments_of_a_task_have_captions() {
         ("raft-elections", "both", "The election had a winner"),
         ("redundancy", "kill-s1 kill-s2", "Only one copy"),
         ("redundancy", "kill-s1 kill-s2 kill-s3", "No server has a copy"),
+        ("rot-and-scrubbing", "wait", "Waiting does not help"),
+        ("rot-and-scrubbing", "scrub wait", "The scrub found"),
+        ("rot-and-scrubbing", "kill scrub", "No good copy is left"),
+        ("chain-replication", "crash-s3 crash-s1", "S3 is out of the chain"),
+        ("one-copy", "kill restart", "The only copy of the draft is gone."),
         ("linearizability", "write read-s2", "The history is still linearizable."),
     ] {
         let task = super::credit::current(id).lesson_plan().expect("it reads well").practice.expect("a task");

@@ -18,6 +18,8 @@ mod lessons;
 mod rules;
 #[cfg(not(target_arch = "wasm32"))]
 mod searched;
+#[cfg(not(target_arch = "wasm32"))]
+mod tasks;
 
 fn all() -> Vec<Exercise> {
     static PARSED: OnceLock<Vec<Exercise>> = OnceLock::new();

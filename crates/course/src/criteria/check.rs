@@ -188,10 +188,9 @@ impl CriterionCheck {
                     self.worst.map_or_else(|| "first".to_owned(), |(_, at)| format!("worst, {}", Time::ZERO + at));
                 (format!("It holds at all {count} moments tried."), format!("At the {which}:"))
             }
-            ([first, ..], _) => {
-                let which =
-                    self.worst.map_or_else(|| format!("Under seed {first}:"), |_| "At the worst moment:".to_owned());
-                (format!("The goal was met in all {} random runs.", self.seeds.len()), which)
+            _ => {
+                let which = if self.worst.is_some() { "Here is the worst." } else { "Here is the first." };
+                (format!("The goal was met in all {} random runs.", self.seeds.len()), which.to_owned())
             }
         };
         let has_figure = criterion.expectations.iter().any(|expectation| is_measurement(&expectation.condition));
@@ -209,12 +208,14 @@ impl CriterionCheck {
         let CriterionResult::Missed(mut found, run) = result else { return result };
         if self.moments.len() > 1 {
             let (criterion, _) = &self.moments[self.done % self.moments.len()];
-            found = format!("With the failure at {}: {found}", Time::ZERO + criterion.begins_at());
+            found = format!("The failure came at {}. {found}", Time::ZERO + criterion.begins_at());
         }
         let found = match self.seeds.len() {
             0 | 1 => found,
-            _ if self.done / self.moments.len() >= self.public_seeds => format!("Under a secret seed: {found}"),
-            _ => format!("Under seed {seed}: {found}"),
+            _ if self.done / self.moments.len() >= self.public_seeds => {
+                format!("{found} This was a random run with a secret seed.")
+            }
+            _ => format!("{found} This was the random run with seed {seed}."),
         };
         CriterionResult::Missed(found, run)
     }

@@ -1,5 +1,6 @@
 //! How a lesson is staged: where its run pauses, what the student does there, and the task with which it ends.
 
+mod goal;
 mod practice;
 mod read;
 
@@ -7,6 +8,7 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::world::Command;
 use replicarium_scenario::Expectation;
 
+pub use self::goal::{GoalResult, GoalState};
 pub use self::practice::{Played, Practice, PracticeAction};
 
 /// How an exercise is staged.
@@ -38,6 +40,12 @@ pub struct Details {
     pub shows_history: bool,
     /// Shows the front page's table of files and servers in place of the stage.
     pub shows_table: bool,
+    /// Adds each copy's checksum to the table.
+    pub shows_checksums: bool,
+    /// Adds what each disk holds to the table.
+    pub shows_disks: bool,
+    /// Leaves the table's wires out until the first request.
+    pub hides_routes: bool,
 }
 
 /// A moment at which a lesson's run waits for the student.

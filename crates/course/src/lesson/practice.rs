@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_scenario::{Condition, Scenario, TimedCommand};
-use replicarium_session::Session;
+use replicarium_scenario::{Condition, Expectation, Scenario, TimedCommand};
+use replicarium_session::{Fulfilment, Session};
 
+use super::goal::{Goal, GoalResult};
+use crate::criteria::check::is_measurement;
 use crate::exercise::fact::hold;
 
 /// The maximum number of moves in one attempt.
@@ -30,6 +32,7 @@ pub struct Practice {
     /// The hint shown on request.
     pub hint: Option<String>,
     pub(super) captions: Vec<Caption>,
+    pub(super) titled_goals: Vec<Goal>,
 }
 
 /// Describes a move that doesn't reach the goal.
@@ -72,6 +75,14 @@ pub struct Played {
     pub is_solved: bool,
     /// What the last move did: the first of the task's captions that applies, or else the action's feedback.
     pub caption: Option<String>,
+    /// The goals that have a title, after the last move.
+    pub goals: Vec<GoalResult>,
+    /// The same goals while that move plays.
+    pub pending_goals: Vec<GoalResult>,
+    /// How the run misses a condition that has no title.
+    pub shortfall: Option<String>,
+    /// Whether each goal held at the start, so that the student has to keep it.
+    held_at_start: Vec<bool>,
     moves: usize,
 }
 
@@ -80,7 +91,17 @@ impl Practice {
     #[must_use]
     pub fn start(&self) -> Played {
         let session = Session::new(&self.scenario, self.seed);
-        Played { began: session.now(), is_solved: false, caption: None, moves: 0, session }
+        Played {
+            began: session.now(),
+            is_solved: false,
+            caption: None,
+            goals: self.open_goals(),
+            pending_goals: self.open_goals(),
+            shortfall: None,
+            held_at_start: self.titled_goals.iter().map(|goal| goal.holds_in(&session)).collect(),
+            moves: 0,
+            session,
+        }
     }
 
     /// The task after one more move.
@@ -106,7 +127,37 @@ impl Practice {
             caption.after.contains(&action.id) && hold(&session, &caption.when).iter().all(|holds| *holds)
         };
         let caption = self.captions.iter().find(applies).map(|caption| &caption.text).or(action.feedback.as_ref());
-        Ok(Played { is_solved: self.is_met_in(&session), caption: caption.cloned(), session, began, moves })
+        let is_design = action.design.is_some();
+        let goals = self.titled_goals.iter().zip(&before.held_at_start);
+        Ok(Played {
+            is_solved: self.is_met_in(&session),
+            caption: caption.cloned(),
+            goals: goals.map(|(goal, held)| goal.judge(&session, is_design || *held)).collect(),
+            pending_goals: if is_design { self.open_goals() } else { before.goals.clone() },
+            shortfall: self.shortfall(&session, is_design),
+            held_at_start: before.held_at_start.clone(),
+            session,
+            began,
+            moves,
+        })
+    }
+
+    fn open_goals(&self) -> Vec<GoalResult> {
+        self.titled_goals.iter().map(Goal::open).collect()
+    }
+
+    /// In a sequence of moves it reports only figures, because another condition could give the next move away.
+    fn shortfall(&self, session: &Session, is_design: bool) -> Option<String> {
+        let at = session.now().since(session.start());
+        let reported: Vec<Expectation> = self
+            .goal
+            .iter()
+            .filter(|condition| is_design || is_measurement(condition))
+            .filter(|condition| self.titled_goals.iter().all(|goal| !goal.conditions.contains(condition)))
+            .map(|condition| Expectation { at, because: String::new(), condition: condition.clone() })
+            .collect();
+        let missed = session.judge(&reported).into_iter().find(|result| result.fulfilment != Fulfilment::Met);
+        missed.map(|result| result.sentence)
     }
 
     pub(crate) fn is_met_in(&self, session: &Session) -> bool {

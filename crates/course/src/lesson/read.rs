@@ -6,9 +6,10 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::{ExpectForm, Problem};
-use replicarium_scenario::{Condition, Scenario};
+use replicarium_scenario::{Condition, Expectation, Scenario};
 use replicarium_session::command_label;
 
+use super::goal::Goal;
 use super::practice::{Caption, Practice, PracticeAction};
 use super::{Details, LessonPlan, Pause};
 use crate::exercise::overrides::set;
@@ -74,9 +75,10 @@ impl LessonPlan {
 }
 
 fn details(form: &ExerciseForm) -> Result<Details, Problem> {
-    for (field, words, known) in
-        [("show", &form.show, &["history", "table"][..]), ("hide", &form.hide, &["roles", "ack messages"])]
-    {
+    for (field, words, known) in [
+        ("show", &form.show, &["history", "table", "checksums", "disks"][..]),
+        ("hide", &form.hide, &["roles", "ack messages", "routes"]),
+    ] {
         if let Some(word) = words.iter().find(|word| !known.contains(&word.as_str())) {
             return Err(Problem::new(field, format!("expected {}, not {}", known.join(" or "), quoted(word))));
         }
@@ -87,7 +89,10 @@ fn details(form: &ExerciseForm) -> Result<Details, Problem> {
         hides_roles: hides("roles"),
         hides_acks: hides("ack messages"),
         shows_history: shows("history"),
-        shows_table: shows("table"),
+        shows_table: shows("table") || shows("checksums") || shows("disks") || hides("routes"),
+        shows_checksums: shows("checksums"),
+        shows_disks: shows("disks"),
+        hides_routes: hides("routes"),
     })
 }
 
@@ -164,12 +169,14 @@ fn practice(form: &TaskForm, exercise: &Exercise) -> Result<Practice, ReadError>
     })?;
     at_most("task.caption", form.caption.len(), ENTRIES_LIMIT)?;
     let captions = all("task.caption", &form.caption, |field, form| caption(field, form, &actions))?;
+    let goal = untimed("task.goal", "a goal", &form.goal)?;
     Ok(Practice {
         text: form.text.clone(),
         scenario: cluster(&[])?,
         seed: exercise.first_seed,
         actions,
-        goal: conditions("task.goal", "a goal", &form.goal)?,
+        titled_goals: Goal::all(&goal),
+        goal: conditions(goal),
         success: form.success.clone(),
         hint: form.hint.clone(),
         captions,
@@ -183,17 +190,20 @@ fn caption(field: &str, form: &CaptionForm, actions: &[PracticeAction]) -> Resul
         let message = format!("expected some of the actions {}", ids.join(", "));
         return Err(Problem::new(format!("{field}.after"), message).into());
     }
-    let when = conditions(&format!("{field}.when"), "a caption", &form.when)?;
+    let when = conditions(untimed(&format!("{field}.when"), "a caption", &form.when)?);
     Ok(Caption { after: form.after.clone(), when, text: form.text.clone() })
 }
 
 /// Conditions that are checked after each move.
-fn conditions(field: &str, subject: &str, forms: &[ExpectForm]) -> Result<Vec<Condition>, Problem> {
-    let read = expectations(field, forms, Span::ZERO).map_err(|problem| match problem.field.strip_suffix(".time") {
+fn untimed(field: &str, subject: &str, forms: &[ExpectForm]) -> Result<Vec<Expectation>, Problem> {
+    expectations(field, forms, Span::ZERO).map_err(|problem| match problem.field.strip_suffix(".time") {
         Some(_) => Problem::new(problem.field, format!("{subject} is checked after each move, so remove its time")),
         None => problem,
-    })?;
-    Ok(read.into_iter().map(|expectation| expectation.condition).collect())
+    })
+}
+
+fn conditions(expectations: Vec<Expectation>) -> Vec<Condition> {
+    expectations.into_iter().map(|expectation| expectation.condition).collect()
 }
 
 fn action(field: &str, form: &ActionForm, design: Option<Arc<Scenario>>) -> Result<PracticeAction, ReadError> {

@@ -5,7 +5,7 @@ use replicarium_session::Fulfilment;
 
 use crate::exercise::attempt::Attempt;
 use crate::lesson::{LessonPlan, Practice};
-use crate::lint::findings::Findings;
+use crate::lint::findings::{Complaint, Findings};
 
 /// How many sequences of moves are tried to solve a task.
 const SEQUENCES_TRIED: usize = 1_000;
@@ -41,5 +41,28 @@ pub(crate) fn check_practice(practice: &Practice, findings: &mut Findings) {
     if practice.solve(SEQUENCES_TRIED).is_none() {
         let message = format!("none of the {SEQUENCES_TRIED} shortest sequences of actions reaches it");
         findings.add("task.goal", message);
+    }
+}
+
+impl Practice {
+    /// Signs that the goal is too easy. Unlike the lint's complaints, they don't make the lesson invalid.
+    #[must_use]
+    pub fn warnings(&self) -> Vec<Complaint> {
+        let start = self.start();
+        let designs = || self.actions.iter().filter(|action| action.design.is_some());
+        let solving: Vec<_> =
+            designs().filter(|action| self.play(&start, action).is_ok_and(|played| played.is_solved)).collect();
+        let warning = |message| Complaint { part: "task.goal".to_owned(), message };
+        if solving.len() > 1 && solving.len() == designs().count() {
+            return vec![warning(
+                "every design solves the task; tighten the goal, or add a design that misses it".to_owned(),
+            )];
+        }
+        let advice = "tighten the goal, or remove the feedback";
+        let meant_to_fail =
+            solving.iter().filter(|action| action.feedback.is_some()).map(|action| quoted(&action.label));
+        meant_to_fail
+            .map(|label| warning(format!("{label} solves the task, but has feedback for a miss; {advice}")))
+            .collect()
     }
 }

@@ -6,6 +6,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::course::CourseAct;
 use crate::course::opened::Opened;
+use crate::course::rounding::rounded;
 use crate::course::{address, assignment, hand_in, next_exercise_label};
 use crate::markdown::{markdown, plain};
 
@@ -65,7 +66,7 @@ pub(crate) fn draw(
                             if grade.passed || opened.counting.needed.is_none() {
                                 <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
                             }
-                            if !one.found.is_empty() { <p key="found">{ plain(&one.found) }</p> }
+                            if !one.found.is_empty() { <p key="found">{ plain(&rounded(&one.found)) }</p> }
                             if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) {
                                 <p key="feedback" class="quiet-note">{ plain(&one.feedback) }</p>
                             }

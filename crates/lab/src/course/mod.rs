@@ -19,13 +19,15 @@ pub(crate) mod progress;
 pub(crate) mod progress_store;
 #[cfg(test)]
 mod released_progress;
+mod rounding;
 pub(crate) mod slider;
 pub(crate) mod source;
 pub(crate) mod steps;
 mod streak;
 pub(crate) mod workshop;
 
-use replicarium_course::{Entry, Kind};
+use replicarium_course::{Details, Entry, Kind};
+use replicarium_player::run::TableDetails;
 
 pub(crate) use crate::act::course::CourseAct;
 use crate::editor;
@@ -80,6 +82,10 @@ pub(crate) fn lab_address(id: &str) -> String {
 /// Whether a fragment is such an address.
 pub(crate) fn is_lab_address(fragment: &str) -> bool {
     matches!(addressed(fragment), Some(Place::Exercise(id)) if lab_address(&id)[1..] == *fragment)
+}
+
+fn table_details(Details { shows_checksums, shows_disks, hides_routes, .. }: Details) -> TableDetails {
+    TableDetails { shows_checksums, shows_disks, hides_routes }
 }
 
 #[cfg(test)]

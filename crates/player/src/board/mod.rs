@@ -48,6 +48,8 @@ pub(crate) struct Board {
     pub(crate) rows: Vec<Rc<Row>>,
     /// When the backup that has a column was made, since the start of the run.
     pub(crate) backup_time: Option<Span>,
+    /// Its delay, if that column is a delayed replica.
+    pub(crate) backup_delay: Option<Span>,
     /// The files that the last backup could not copy.
     pub(crate) skipped_by_backup: Vec<FileId>,
     pub(crate) failovers: Vec<Failover>,
@@ -102,12 +104,14 @@ impl Board {
         let rows =
             entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(with_backup).collect();
         let skipped_by_backup = backup.as_ref().map(|backup| backup.missing.clone()).unwrap_or_default();
+        let backup_delay = backup.as_ref().and_then(|backup| backup.settings.delay);
         let backup_time = backup.and_then(|backup| backup.point);
         let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
         let mut board = Self {
             columns,
             rows,
             backup_time,
+            backup_delay,
             skipped_by_backup,
             failovers: Vec::new(),
             roles,

@@ -73,6 +73,16 @@ pub(crate) struct Cell {
     pub(crate) station: Option<&'static str>,
     /// Whether a story's step is about this copy.
     pub(crate) is_highlighted: bool,
+    pub(crate) notes: Vec<CellNote>,
+}
+
+/// A fact about a copy that a lesson shows below its contents.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct CellNote {
+    pub(crate) name: &'static str,
+    pub(crate) value: String,
+    /// Whether it disagrees with the contents.
+    pub(crate) differs: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -176,7 +186,15 @@ impl Row {
                 None if has_deleted(column) => CellState::Deleted,
                 _ => row.without_copy(column, session),
             };
-            Cell { server: column.id, state, label: None, text: None, station: None, is_highlighted: false }
+            Cell {
+                server: column.id,
+                state,
+                label: None,
+                text: None,
+                station: None,
+                is_highlighted: false,
+                notes: Vec::new(),
+            }
         };
         row.cells = columns.iter().zip(copies.iter().copied()).map(cell).collect();
         row.holders = row.holders.iter().copied().filter(|server| row.has_copy_on(*server)).collect();

@@ -34,6 +34,17 @@ pub struct Hidden {
     pub acks: bool,
 }
 
+/// What an exercise changes in the table.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct TableDetails {
+    /// Adds each copy's checksum.
+    pub shows_checksums: bool,
+    /// Adds what each disk holds.
+    pub shows_disks: bool,
+    /// Leaves the wires out until the first request.
+    pub hides_routes: bool,
+}
+
 /// What is shown of a moment, apart from the caption and the messages.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Shown {
@@ -68,6 +79,7 @@ pub struct Run {
     caption: Caption,
     /// The number of the beat that the caption reports.
     beat: u64,
+    captioned_at: Time,
     unread_ms: f64,
     /// How long the caption has had its present text.
     written_ms: f64,
@@ -81,6 +93,9 @@ pub struct Run {
     hides_anomalies: bool,
     has_left_story: bool,
     prefers_table: bool,
+    table_details: TableDetails,
+    /// How long the run waits for each caption while they are hidden.
+    glance_ms: f64,
     judge: Option<Judge>,
     /// What is shown even if the story doesn't need it.
     detail: Detail,
@@ -110,6 +125,7 @@ impl Run {
             messages: Vec::new(),
             caption: Caption::plain(Topic::Opening, ""),
             beat: 0,
+            captioned_at: Time::ZERO,
             unread_ms: 0.0,
             written_ms: 0.0,
             seen: Vec::new(),
@@ -121,6 +137,8 @@ impl Run {
             hides_anomalies: false,
             has_left_story: false,
             prefers_table: false,
+            table_details: TableDetails::default(),
+            glance_ms: 0.0,
             judge: None,
             detail: Detail::default(),
             highlight: None,
@@ -144,6 +162,28 @@ impl Run {
     #[must_use]
     pub fn with_table(self, prefers_table: bool) -> Self {
         Self { prefers_table, ..self }
+    }
+
+    /// Sets what an exercise changes in the table.
+    #[must_use]
+    pub fn with_table_details(self, table_details: TableDetails) -> Self {
+        Self { table_details, ..self }
+    }
+
+    /// Gives each hidden caption just enough time for a glance, because the owner shows them after all.
+    pub fn narrate_briefly(&mut self) {
+        self.glance_ms = REPEATED_MS;
+        self.unread_ms = self.unread_ms.max(REPEATED_MS);
+    }
+
+    /// When the event that the caption reports happened.
+    #[must_use]
+    pub fn captioned_at(&self) -> Time {
+        self.captioned_at
+    }
+
+    pub(crate) fn table_details(&self) -> TableDetails {
+        self.table_details
     }
 
     /// Whether an exercise shows it in the table, as long as that has room for it.
@@ -241,6 +281,12 @@ impl Run {
     #[must_use]
     pub fn shows_coordinator(&self) -> bool {
         !self.scene().coordinators.is_empty()
+    }
+
+    /// Whether a panel or the history shares the picture with the servers.
+    #[must_use]
+    pub fn has_panels(&self) -> bool {
+        self.shown.history.is_some() || !(self.prefers_table || self.scene().panels.is_empty())
     }
 
     pub(crate) fn scene(&self) -> &Scene {
@@ -365,6 +411,7 @@ impl Run {
     }
 
     fn show_beat(&mut self) {
+        self.captioned_at = self.narrator.at();
         self.beat = self.narrator.number();
         self.refresh_view();
         self.write_caption();
@@ -376,7 +423,7 @@ impl Run {
             self.seen.push(discriminant(beat));
         }
         if self.hidden.captions {
-            self.unread_ms = 0.0;
+            self.unread_ms = self.glance_ms;
             return;
         }
         let reading_ms = self.caption.reading_ms();

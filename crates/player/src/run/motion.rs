@@ -106,7 +106,8 @@ impl Run {
     fn tick_towards(&mut self, frame_ms: f64, target: Time) -> bool {
         self.horizon = self.horizon.max(target + Span::from_micros(1));
         self.tick_until(frame_ms, target);
-        self.is_caption_current() && (self.session.now() >= target || self.session.check_room().is_err())
+        let is_read = self.glance_ms <= 0.0 || self.unread_ms <= 0.0;
+        is_read && self.is_caption_current() && (self.session.now() >= target || self.session.check_room().is_err())
     }
 
     /// Advances in small steps, and stops early at a new beat or at the first message after a wait.

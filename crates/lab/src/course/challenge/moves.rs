@@ -333,11 +333,22 @@ impl Moves<'_> {
         if files.is_empty() && self.view().services.is_empty() {
             files.push(("notes.txt".to_owned(), Placement::EveryServer));
         }
-        let content = Content::new(format!("Write {}.", self.playback.session().given() + 1).as_bytes());
+        let earlier =
+            self.playback.given().iter().filter(|timed| matches!(timed.command, Command::Write { .. })).count();
+        let content = Content::new(sample_text(earlier).as_bytes());
         files
             .into_iter()
             .map(|(file, placement)| Command::Write { file, content: content.clone(), placement })
             .collect()
+    }
+}
+
+/// A different text for each write. The challenges' files start with an hour before 8.
+fn sample_text(earlier_writes: usize) -> String {
+    let hour = 8 + earlier_writes % 5;
+    match earlier_writes / 5 {
+        0 => format!("Meet at {hour}"),
+        minute => format!("Meet at {hour}:{minute:02}"),
     }
 }
 

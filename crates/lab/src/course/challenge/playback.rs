@@ -10,6 +10,7 @@ use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_stage::scene::Detail;
 
+use crate::course::table_details;
 use crate::policy::rows;
 
 /// The narrator takes what happens in the first milliseconds for part of the set-up, and would not report it.
@@ -43,6 +44,7 @@ impl Playback {
         let run = Run::without(session, Hidden { captions: true, ..Hidden::default() })
             .with_history(details.shows_history)
             .with_table(details.shows_table)
+            .with_table_details(table_details(details))
             .without_anomalies(!exercise.questions.is_empty())
             .with_detail(detail(exercise));
         Self { run, moment: None, settled: None }
@@ -81,11 +83,10 @@ impl Playback {
         let mut all = moments(self.session(), until).into_iter();
         // A moment ends up to a millisecond after its events, which the stage may be showing already.
         let earlier = now - Span::from_millis(1);
-        let later = now + Span::from_millis(1);
         self.moment = match advance {
             Advance::Back => all.rfind(|moment| moment.at <= earlier),
-            Advance::Next => all.find(|moment| moment.at > later),
-            Advance::Settle => all.find(|moment| moment.at > later && moment.is_quiet),
+            Advance::Next => all.find(|moment| moment.happened_at > now),
+            Advance::Settle => all.find(|moment| moment.happened_at > now && moment.is_quiet),
         };
         let otherwise = if advance == Advance::Back { start } else { until.max(now) };
         let target = self.moment.as_ref().map_or(otherwise, |moment| moment.at);
@@ -128,7 +129,7 @@ fn detail(exercise: &Exercise) -> Detail {
     let allowed = &exercise.allowed;
     let is_zoned = |key: &str| allowed.settings.iter().any(|allowed| allowed == key);
     Detail {
-        zones: is_zoned(rows::ZONES) || allowed.allows_command("zone_outage"),
+        zones: is_zoned(rows::ZONES) || allowed.allows_command("zone_outage") || exercise.text.contains("(term:zone)"),
         coordinator: allowed.allows_command("crash_coordinator")
             || exercise.text.contains("(term:coordinator)")
             || (allowed.allows_command("partition") && exercise.scenario.settings.needs_coordinator()),

@@ -2,7 +2,7 @@
 
 use replicarium_course::{BUILT_IN, Exercise, Grade, Grading, Kind, Secret, Submission};
 use replicarium_engine::sim::NodeId;
-use replicarium_engine::world::{Role, ServerStatus};
+use replicarium_engine::world::{Role, ServerStatus, ServerView};
 use replicarium_session::Session;
 use replicarium_stage::scene::{Detail, Scene};
 
@@ -254,4 +254,20 @@ fn a_challenge_that_allows_restores_offers_that_of_one_file() {
     let recovery = &playback.session().recoveries()[0];
     assert_eq!(recovery.file.as_deref(), Some("essay.txt"));
     assert!(recovery.finished.is_some());
+}
+
+#[test]
+fn stepping_stops_while_only_the_primary_has_an_acknowledged_write() {
+    // Under some seeds, the two acks arrive within a millisecond.
+    for seed in 1..=20 {
+        let exercise = challenge("lose-an-ok").drawn(seed).unwrap();
+        let mut playback = played(&exercise, &["Write", "Write"]);
+        while playback.session().view().operations.iter().any(|write| write.ended.is_none()) {
+            playback.advance(Advance::Next, exercise.scenario.until, true);
+            playback.run.arrive();
+        }
+        let has_last_write = |server: &ServerView| server.copies[0].content.bytes() == b"Meet at 9";
+        let holders: Vec<_> = playback.session().view().servers.iter().map(has_last_write).collect();
+        assert_eq!(holders, [true, false, false], "seed {seed}");
+    }
 }

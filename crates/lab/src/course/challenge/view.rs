@@ -9,6 +9,7 @@ use super::playback::Advance;
 use super::review::Review;
 use super::{Challenge, Message, Props};
 use crate::course::opened::Opened;
+use crate::course::rounding::rounded;
 use crate::course::slider;
 use crate::markdown::plain;
 
@@ -49,7 +50,7 @@ impl Challenge {
                 Some(conclusion) => html! {
                     <>
                         if !review.is_narration_redundant() { { narration(own.as_deref()) }{ " " } }
-                        <b {class} data-testid="conclusion">{ plain(conclusion) }</b>
+                        <b {class} data-testid="conclusion">{ plain(&rounded(conclusion)) }</b>
                     </>
                 },
                 None => narration(own.as_deref()),

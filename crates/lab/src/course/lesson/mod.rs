@@ -2,6 +2,7 @@
 
 mod panel;
 mod playback;
+mod verdict;
 
 use replicarium_course::{Entry, Pause};
 use replicarium_engine::sim::{ServerId, Span};
@@ -18,7 +19,7 @@ use crate::act::course::ExerciseAct;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
 use crate::course::opened::{JUST_AFTER, Opened, Step};
-use crate::course::{CourseAct, slider};
+use crate::course::{CourseAct, next_exercise_label, slider};
 use crate::markdown::{markdown, plain};
 
 #[derive(Clone, PartialEq, Properties)]
@@ -120,13 +121,19 @@ impl Component for Lesson {
         let seek = (is_review && !self.playback.is_hypothetical)
             .then(|| send.reform(|micros| Message::Seek(Span::from_micros(micros))));
         // A review begins with the caption that has just been read.
-        let live = if is_review && self.playback.run.clock() >= self.playback.end() { "off" } else { "polite" };
-        let highlighted = if step == Step::Challenge { None } else { buttons.first().map(|button| button.server) };
+        let is_read = is_review && self.playback.run.clock() >= self.playback.end();
+        // A screen reader repeats a live region for each node that changes, so a task speaks through a single text.
+        let is_task = step == Step::Challenge;
+        let live = if is_read || is_task { "off" } else { "polite" };
+        let next = props.next_exercise.as_ref().map_or_else(|| "Next: Finish".to_owned(), next_exercise_label);
+        let is_tall = self.playback.run.has_panels();
+        let highlighted = if is_task { None } else { buttons.first().map(|button| button.server) };
         html! {
-            <main class="lesson" data-testid="exercise" data-step={step.word()}>
+            <main class={classes!("lesson", is_tall.then_some("has-tall-picture"))} data-testid="exercise" data-step={step.word()}>
                 { panel::Panel { props, playback: &self.playback, shows_hint: self.shows_hint, send: &send }.draw() }
                 <section class="lesson-view" aria-label="Stage">
-                    <div class="lesson-caption" aria-live={live} aria-atomic="true" data-testid="caption">{ self.caption(&props.opened) }</div>
+                    <div class="lesson-caption" aria-live={live} aria-atomic="true" aria-hidden={is_task.then_some("true")} data-testid="caption">{ self.caption(&props.opened) }</div>
+                    <div class="visually-hidden" aria-live="polite" aria-atomic="true" data-testid="task-status">{ verdict::spoken(&self.playback, &next) }</div>
                     { self.stage.draw(&self.playback.run, &button, highlighted, seek.as_ref()) }
                     if is_review { { slider::draw("Replay", self.playback.run.clock(), self.playback.end(), &send.reform(Message::Seek)) } }
                 </section>
@@ -198,7 +205,12 @@ impl Lesson {
                 act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::NextStep)));
             }
             Message::Proceed => playback.proceed(),
-            Message::Skip => playback.run.arrive(),
+            Message::Skip => {
+                playback.run.arrive();
+                if opened.step == Step::Challenge {
+                    dom::focus_later(".lesson-moves .chosen".to_owned());
+                }
+            }
             Message::Seek(at) => playback.review(exercise, at),
             Message::PickNow(question) => {
                 act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Pick(
@@ -274,15 +286,7 @@ impl Lesson {
         let playback = &self.playback;
         match opened.step {
             Step::Predict | Step::Work => Html::default(),
-            Step::Challenge => match playback.outcome() {
-                Some(Outcome::Solved(said)) => html! { <><b class="good">{ "Solved. " }</b>{ plain(&said) }</> },
-                Some(Outcome::NotYet(said)) => plain(&said),
-                // Others see what the move has done.
-                None if playback.has_moves() => {
-                    html! { <span class="visually-hidden">{ playback.run.caption().text() }</span> }
-                }
-                None => Html::default(),
-            },
+            Step::Challenge => verdict::shown(playback),
             _ if playback.is_hypothetical => plain("This is the run that the question supposes."),
             _ if !playback.plan.has_captions => caption::parts(playback.run.caption()),
             Step::Observe => match (playback.pause(), &opened.exercise.observation) {

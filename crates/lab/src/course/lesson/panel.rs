@@ -1,11 +1,10 @@
 //! The panel beside a lesson's stage: the current step and its buttons.
 
 use replicarium_course::{Practice, Question};
-use replicarium_session::{ExpectationResult, Fulfilment};
 use yew::prelude::*;
 
 use super::playback::{Outcome, Playback};
-use super::{Message, Props};
+use super::{Message, Props, verdict};
 use crate::act::Act;
 use crate::act::course::ExerciseAct;
 use crate::course::opened::Step;
@@ -20,11 +19,6 @@ pub(super) struct Panel<'a> {
     pub(super) playback: &'a Playback,
     pub(super) shows_hint: bool,
     pub(super) send: &'a Callback<Message>,
-}
-
-fn measured(result: &ExpectationResult) -> Html {
-    let mark = if result.fulfilment == Fulfilment::Met { "✓ " } else { "✕ " };
-    html! { <p class="lesson-measured">{ mark }{ plain(&result.sentence) }</p> }
 }
 
 impl Panel<'_> {
@@ -137,12 +131,14 @@ impl Panel<'_> {
             ask::verdict(question, opened, &self.send.reform(move |at| Message::See(id.clone(), at)))
         };
         let questions = || opened.exercise.predict.iter().chain(&opened.exercise.happened);
-        // A screen reader reads them as they get the focus, so that waits for the last verdict.
+        // A screen reader reads them and the explanation as they get the focus, so that waits for the last verdict.
         let lead = questions().all(|question| opened.verdicts.contains_key(&question.id)).then_some(LEAD);
         html! {
             <>
-                <div id={lead} class="lesson-verdicts" tabindex="-1">{ for questions().map(verdict) }</div>
-                <div class="explain" data-testid="explain">{ for opened.exercise.explain.as_deref().map(markdown) }</div>
+                <div id={lead} class="lesson-verdicts" tabindex="-1">
+                    <>{ for questions().map(verdict) }</>
+                    <div class="explain" data-testid="explain">{ for opened.exercise.explain.as_deref().map(markdown) }</div>
+                </div>
                 <div class="lesson-way">
                     if self.has_task() {
                         { self.course_button("Try it yourself", "go-on", "primary", || CourseAct::Exercise(ExerciseAct::NextStep)) }
@@ -158,18 +154,25 @@ impl Panel<'_> {
         let playback = self.playback;
         let is_solved = matches!(playback.outcome(), Some(Outcome::Solved(_)));
         let moves = task.actions.iter().enumerate().map(|(index, action)| {
-            self.button(&action.label, &format!("move-{}", action.id), "", Message::Move(index))
+            let is_chosen = playback.chosen() == Some(index);
+            let pressed = action.design.is_some().then(|| is_chosen.to_string());
+            html! {
+                <button type="button" class={classes!(is_chosen.then_some("chosen"))} aria-pressed={pressed} data-testid={format!("move-{}", action.id)}
+                    onclick={self.send.reform(move |_| Message::Move(index))}>{ &action.label }</button>
+            }
         });
+        // A button that has no use now keeps its place, so that the others don't move.
+        let quiet = |is_useful| if is_useful { "quiet" } else { "quiet is-unused" };
         html! {
             <>
                 <div id={LEAD}>{ markdown(&task.text) }</div>
-                <div aria-live="polite" data-testid="measured">{ for playback.measurements().iter().map(measured) }</div>
+                <>{ verdict::goals(playback) }</>
                 <div class="lesson-moves" data-testid="moves" data-solved={is_solved.to_string()}>{ for moves }</div>
                 <div class="lesson-extras">
-                    if playback.run.is_moving() { { self.button("Skip ahead", "to-bound", "quiet", Message::Skip) } }
-                    if playback.has_moves() { { self.button("Start over", "task-reset", "quiet", Message::RestartTask) } }
-                    if task.hint.is_some() && !self.shows_hint && !is_solved { { self.button("Show a hint", "hint-more", "quiet", Message::Hint) } }
-                    { self.course_button("Back to the explanation", "step-why", "quiet", || CourseAct::Exercise(ExerciseAct::Back(Step::Why))) }
+                    { self.course_button("Explanation", "step-why", "quiet", || CourseAct::Exercise(ExerciseAct::Back(Step::Why))) }
+                    if task.hint.is_some() { { self.button("Show a hint", "hint-more", "quiet", Message::Hint) } }
+                    { self.button("Start over", "task-reset", quiet(playback.chosen().is_some()), Message::RestartTask) }
+                    { self.button("Skip ahead", "to-bound", quiet(playback.run.is_moving()), Message::Skip) }
                 </div>
                 if self.shows_hint && let Some(hint) = task.hint.as_deref() {
                     <p class="lesson-hint" tabindex="-1" data-testid="task-hint">{ plain(hint) }</p>

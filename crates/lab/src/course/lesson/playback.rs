@@ -1,11 +1,14 @@
 //! A lesson's run: it moves from pause to pause, and then follows the moves of the task. Nothing here depends on the
 //! browser.
 
-use replicarium_course::{Attempt, Exercise, LessonPlan, Pause, Played, PossibleAnswer, is_measurement};
+use replicarium_course::{Attempt, Exercise, GoalResult, GoalState, LessonPlan, Pause, Played, PossibleAnswer};
 use replicarium_engine::sim::Span;
 use replicarium_player::run::{Hidden, Run};
-use replicarium_scenario::Expectation;
-use replicarium_session::{ExpectationResult, Session};
+use replicarium_player::story::{Caption, Topic};
+use replicarium_session::Session;
+
+use crate::course::rounding::rounded;
+use crate::course::table_details;
 
 pub(super) struct Playback {
     pub(super) plan: LessonPlan,
@@ -24,7 +27,24 @@ pub(super) struct Playback {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
     Solved(String),
+    /// The design misses the goal, or a move has broken a part of it.
+    Failed(String),
     NotYet(String),
+}
+
+impl Outcome {
+    pub(super) fn verdict(&self) -> &'static str {
+        match self {
+            Self::Solved(_) => "Solved.",
+            Self::Failed(_) => "Not solved.",
+            Self::NotYet(_) => "Not solved yet.",
+        }
+    }
+
+    pub(super) fn reason(&self) -> &str {
+        let (Self::Solved(reason) | Self::Failed(reason) | Self::NotYet(reason)) = self;
+        reason
+    }
 }
 
 fn run_of(plan: &LessonPlan, session: Session) -> Run {
@@ -32,6 +52,7 @@ fn run_of(plan: &LessonPlan, session: Session) -> Run {
     Run::without(session, Hidden { captions: plan.has_captions, roles: details.hides_roles, acks: details.hides_acks })
         .with_history(details.shows_history)
         .with_table(details.shows_table)
+        .with_table_details(table_details(details))
 }
 
 impl Playback {
@@ -125,6 +146,9 @@ impl Playback {
                 self.run = run_of(&self.plan, session);
                 self.run.play_to(played.session.now());
                 self.played = Some((played, Some(index)));
+                if !self.plan.details.hides_roles {
+                    self.run.narrate_briefly();
+                }
                 self.refusal = None;
             }
             Err(error) => {
@@ -134,20 +158,31 @@ impl Playback {
         }
     }
 
-    /// The figures that the task's goal is about, once a move has been shown.
-    pub(super) fn measurements(&self) -> Vec<ExpectationResult> {
-        let (Some(practice), Some((played, Some(_)))) = (&self.plan.practice, &self.played) else { return Vec::new() };
-        let session = &played.session;
-        let mut goals = Vec::new();
-        for condition in practice.goal.iter().filter(|condition| is_measurement(condition) && !self.run.is_moving()) {
-            let at = session.now().since(session.start());
-            goals.push(Expectation { at, condition: condition.clone(), because: String::new() });
+    /// The task's goals. A move changes their marks once it has been shown.
+    pub(super) fn goals(&self) -> &[GoalResult] {
+        match &self.played {
+            Some((played, _)) if self.run.is_moving() => &played.pending_goals,
+            Some((played, _)) => &played.goals,
+            None => &[],
         }
-        session.judge(&goals)
     }
 
-    pub(super) fn has_moves(&self) -> bool {
-        matches!(self.played, Some((_, Some(_))))
+    /// The index of the action that was chosen last.
+    pub(super) fn chosen(&self) -> Option<usize> {
+        self.played.as_ref()?.1
+    }
+
+    /// What is happening in the last move.
+    pub(super) fn narration(&self) -> Option<Caption> {
+        let action = self.plan.practice.as_ref()?.actions.get(self.chosen()?)?;
+        let caption = self.run.caption();
+        let (played, _) = self.played.as_ref()?;
+        let is_about_move = caption.topic != Topic::Opening && self.run.captioned_at() >= played.began;
+        // The narrator speaks of primaries and replicas, which the first lessons have not introduced.
+        if self.plan.details.hides_roles || !is_about_move {
+            return Some(Caption::plain(Topic::Opening, &format!("You chose “{}”.", action.label)));
+        }
+        Some(caption.clone())
     }
 
     /// What the last move achieved, once it has been shown.
@@ -163,8 +198,11 @@ impl Playback {
             return Some(Outcome::Solved(practice.success.clone()));
         }
         let action = practice.actions.get((*last)?)?;
-        let usual = action.design.as_ref().map(|_| "That design doesn't reach the goal.".to_owned());
-        played.caption.clone().or(usual).map(Outcome::NotYet)
+        let mut sentences: Vec<String> = played.caption.iter().cloned().collect();
+        sentences.extend(played.shortfall.as_deref().map(rounded));
+        let reason = if sentences.is_empty() { self.narration()?.text() } else { sentences.join(" ") };
+        let has_failed = action.design.is_some() || played.goals.iter().any(|goal| goal.state == GoalState::Missed);
+        Some(if has_failed { Outcome::Failed(reason) } else { Outcome::NotYet(reason) })
     }
 }
 
@@ -241,11 +279,31 @@ mod tests {
     fn a_numeric_goal_shows_its_measured_figure() {
         let mut playback = Playback::new(&lessons().into_iter().find(|lesson| lesson.id == "the-ack").unwrap());
         playback.start_task();
-        assert_eq!(playback.measurements(), []);
         playback.act(0);
+        assert!(playback.goals().iter().all(|goal| goal.state == GoalState::Open && goal.latency.is_none()));
         watch(&mut playback);
-        let [measured] = &playback.measurements()[..] else { panic!("the task has one numeric goal") };
-        assert!(measured.sentence.contains("was 400") && measured.sentence.contains("250 ms"), "{measured:?}");
+        let [goal] = playback.goals() else { panic!("the task has one goal") };
+        assert_eq!(goal.state, GoalState::Missed);
+        assert_eq!(goal.latency.unwrap().as_micros() / 1_000, 400);
+        assert!(matches!(playback.outcome(), Some(Outcome::Failed(_))));
+    }
+
+    #[test]
+    fn a_move_is_narrated_slowly_enough_to_read() {
+        let mut playback = Playback::new(&lessons().into_iter().find(|lesson| lesson.id == "repair").unwrap());
+        playback.start_task();
+        playback.act(1);
+        let mut frames = Vec::new();
+        while playback.run.is_moving() {
+            frames.push((playback.run.captioned_at(), playback.narration().unwrap().text()));
+            playback.run.approach(FRAME_MS);
+        }
+        for beat in frames.chunk_by(|one, next| one.0 == next.0) {
+            assert!(beat.len() >= 50, "{:?} flashes", beat[0]);
+        }
+        // The table shows the photo's primary, and S2 has no copy.
+        let says = |words| frames.iter().any(|(_, text)| text.contains(words));
+        assert!(says("S3 takes over") && !says("S2 takes over"));
     }
 
     #[test]

@@ -93,6 +93,14 @@ impl Narrator {
                 if before.is_none_or(|before| before == server) || all_serve || session.concerns_nobody(event) {
                     return None;
                 }
+                // With a single file, "the primary" is that file's, although the ring has other groups too.
+                let world = session.world();
+                if services.is_empty()
+                    && world.files().count() == 1
+                    && world.files().all(|file| world.group_of(file) != Some(group))
+                {
+                    return None;
+                }
                 // Files with groups of their own may fail over to different servers.
                 if self.focus.is_some() {
                     let is_news = !self.successors.contains(&server);

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::contents::preview;
 use super::row_props::Props;
 use super::{BackupRequest, MEANT, Request};
-use crate::board::row::{Cell, CellState, Flaw, Row, Status};
+use crate::board::row::{Cell, CellNote, CellState, Flaw, Row, Status};
 use crate::view::verbatim::verbatim;
 
 /// How a cell looks.
@@ -90,7 +90,9 @@ pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
         cell.is_highlighted.then_some("is-highlighted")
     );
     let id = asked.is_some().then(|| format!("copy-{server}-{}", visible(&row.name)));
-    let Some(request) = request else { return read_only(class, id, content) };
+    let Some(request) = request else {
+        return read_only(class, id, html! { <>{ content }<>{ for cell.notes.iter().map(note) }</></> });
+    };
     let disabled = asked.is_none().then_some("true");
     let press = asked.map(|one| request.reform(move |()| one.clone())).unwrap_or_default();
     let draggable = (row.wanted.is_some() && matches!(state, CellState::Copy { .. })).then_some("true");
@@ -99,6 +101,14 @@ pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
             <button type="button" tabindex="-1" {class} {draggable} aria-disabled={disabled} aria-description={visible(&row.name).to_string()} data-testid={id}
                 onclick={press.reform(drop)} ondrop={(is_free && is_dragging).then(|| press.reform(drop))}>{ content }</button>
         </div>
+    }
+}
+
+fn note(CellNote { name, value, differs }: &CellNote) -> Html {
+    html! {
+        <small class={classes!("board-cell-note", differs.then_some("differs"))}>
+            { format!("{name}: ") }<span dir="auto" translate="no">{ value.clone() }</span>
+        </small>
     }
 }
 

@@ -84,11 +84,16 @@ fn main_button(table: &Table, column: &Column, controls: Controls<'_>) -> Option
 
 fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Option<Html> {
     let age = table.backup_age?;
-    let state = if table.trials.current.is_some() { "ignored".to_owned() } else { format!("{age} s old") };
+    let delay = table.board.backup_delay;
+    let state = match delay {
+        _ if table.trials.current.is_some() => "ignored".to_owned(),
+        Some(_) => "delayed".to_owned(),
+        None => format!("{age} s old"),
+    };
     Some(html! {
         <div class="board-place" role="columnheader">
             <div class="board-server is-backup" data-testid="backup-column">
-                <b>{ "Backup" }</b>
+                <b>{ if delay.is_some() { "Replica" } else { "Backup" } }</b>
                 <small class="board-role">{ state }</small>
                 if let Some(backup) = backup {
                     <button type="button" tabindex="-1" class="board-kill" data-testid="back-up-again" onclick={backup.reform(|_| BackupRequest::Snapshot)}>{ "Back up" }</button>

@@ -3,6 +3,7 @@
 use replicarium_engine::sim::NodeId;
 use replicarium_stage::scene::{Client, Link, Scene};
 
+use super::details;
 use crate::board::column::ServerRole;
 use crate::board::payload::Payload;
 use crate::run::Run;
@@ -23,6 +24,7 @@ impl Contents {
         let table = &mut overview.table;
         table.advice.meant = None;
         table.board.shows_deleted = true;
+        details::add(&mut table.board, run);
         if run.hidden().roles {
             hide_roles(table);
         }

@@ -1,6 +1,7 @@
 //! The front page's table in a lesson or a challenge. Only the buttons that the exercise offers can be pressed.
 
 mod contents;
+mod details;
 
 use replicarium_engine::sim::ServerId;
 use replicarium_stage::scene::Client;

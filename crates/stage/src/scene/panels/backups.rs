@@ -50,8 +50,9 @@ impl Backup {
             (*file, format!("{} {version}{}", short_name(session.file_name(*file)), text.unwrap_or_default()))
         };
         let shown = if count > PLACES { PLACES - 1 } else { count };
+        let kind = if settings.delay.is_some() { "Delayed replica" } else { "Backup" };
         Self {
-            title: format!("Backup: {}, {}", settings.name, session.named(settings.place.to_string())),
+            title: format!("{kind}: {}, {}", settings.name, session.named(settings.place.to_string())),
             status: backup.status,
             summary,
             files: backup.files[..shown].iter().map(label).collect(),
