@@ -29,9 +29,15 @@ pub enum StagePart {
     VersionVectors,
     /// The logs of servers that elect their leader, as the largest part of the picture.
     Logs,
+    /// A timeline of the faults, and of the moments at which one could lose an acknowledged write.
+    Faults,
+    /// The design's nines of durability, with the calculator's chart.
+    Durability,
+    /// The settings that the scenario gives its database or its protocol.
+    Settings,
 }
 
-const KEYWORDS: [(&str, StagePart); 11] = [
+const KEYWORDS: [(&str, StagePart); 14] = [
     ("zones", StagePart::Zones),
     ("coordinator", StagePart::Coordinator),
     ("contents", StagePart::Contents),
@@ -43,6 +49,9 @@ const KEYWORDS: [(&str, StagePart); 11] = [
     ("in-sync set", StagePart::InSyncSet),
     ("version vectors", StagePart::VersionVectors),
     ("logs", StagePart::Logs),
+    ("faults", StagePart::Faults),
+    ("durability", StagePart::Durability),
+    ("settings", StagePart::Settings),
 ];
 
 impl<'de> Deserialize<'de> for StagePart {

@@ -82,9 +82,21 @@ pub struct HistoryRecorder {
     operations: Vec<Started>,
     /// Indexed by file and sorted by version.
     logs: Vec<Vec<Logged>>,
+    labels: Vec<(OperationId, String)>,
 }
 
 impl HistoryRecorder {
+    /// Shows the values of these writes by a label instead of their version.
+    #[doc(hidden)]
+    pub fn set_labels(&mut self, labels: Vec<(OperationId, String)>) {
+        self.labels = labels;
+    }
+
+    fn written(&self, write: OperationId, version: &str) -> Value {
+        let label = self.labels.iter().find(|(id, _)| *id == write).map_or(version, |(_, label)| label.as_str());
+        Value::new(format!("write {}", write.0)).with_label(label)
+    }
+
     /// Reads up to `most` more events, and returns whether all have been read. The session must not advance or seek
     /// between calls.
     pub fn read(&mut self, session: &Session, most: usize) -> bool {
@@ -159,7 +171,7 @@ impl HistoryRecorder {
     fn value(&self, file: FileId, version: Version, write: Option<OperationId>) -> Value {
         let Some(write) = write else { return Value::new(version.to_string()) };
         let earlier = self.with_version(file, version).iter().take_while(|logged| logged.operation != write).count();
-        Value::new(format!("write {}", write.0)).with_label(format!("{version}{}", "′".repeat(earlier.min(3))))
+        self.written(write, &format!("{version}{}", "′".repeat(earlier.min(3))))
     }
 
     /// For each operation, the last version it was logged as, and whether later epochs rolled back all its attempts.
@@ -196,7 +208,7 @@ impl HistoryRecorder {
             let key = session.file_name(started.file);
             let call = match (started.kind, fate) {
                 (OperationKind::Write, _) => values.edit(started.id).unwrap_or_else(|| {
-                    let unlogged = || Value::new(format!("write {}", started.id.0)).with_label("v?");
+                    let unlogged = || self.written(started.id, "v?");
                     let by_version =
                         || fate.map_or_else(unlogged, |(version, _)| self.value(file, version, Some(started.id)));
                     Call::Write(values.of(file, started.id, index).unwrap_or_else(by_version))
