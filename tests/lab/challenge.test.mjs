@@ -44,7 +44,7 @@ test("every challenge has few controls and can be submitted without scrolling", 
 
 test("a write is lost on a phone by stopping at its ack", () => withLab(PHONE, exercise("lose-an-ok"), async (lab) => {
   await lab.click("move-write", "move-write");
-  await stepUntil(lab, "confirms notes.txt v3");
+  await stepUntil(lab, "confirms “Meet at 9”");
   await clickOnStage(lab, "button-S1");
   await lab.expectText("allowance", "Faults: 1 of 1");
   await lab.page.reload();

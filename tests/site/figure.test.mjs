@@ -161,8 +161,8 @@ test("each figure of the article shows what its text says", async () => {
     [(one) => one.getByRole("button", { name: "Kill S1" }).click(), /notes.txt survives on S2 and S3/],
     [(one) => one.getByRole("button", { name: "Crash S1" }).click().then(() => toEnd(one)), /running on S2/],
     [toEnd, /notes.txt has 3 copies/],
-    [toEnd, /orders.txt v2 is lost, although it was acknowledged/],
-    [toEnd, /reads profile.txt v1. This read is stale/],
+    [toEnd, /“Two orders” is lost, although it was acknowledged/],
+    [toEnd, /reads “The old address”. This read is stale/],
     [toEnd, /lost/],
   ];
   assert.equal(figures.length, steps.length);

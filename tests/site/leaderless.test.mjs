@@ -79,7 +79,7 @@ test("the brackets show the overlap, and another R replays the story", async () 
   const page = await open("quorum-overlap");
   const [caption, brackets] = [page.getByTestId("caption"), page.getByTestId("brackets")];
   await skipToTheEnd(page);
-  await says(caption, /\(W = 2\).*\(R = 2\). They overlap in S2, so the client gets v2./);
+  await says(caption, /\(W = 2\).*\(R = 2\). They overlap in S2, so the client gets “milk, eggs”./);
   assert.equal(await brackets.getAttribute("aria-label"), "Written: S1 and S2. Read: S2 and S3. Overlap: S2.");
   await page.evaluate(() => globalThis.probe.settled());
   const [band, card] = [await page.getByTestId("overlap-S2").boundingBox(), await page.getByTestId("server-S2").boundingBox()];
@@ -89,7 +89,7 @@ test("the brackets show the overlap, and another R replays the story", async () 
   await page.keyboard.press("ArrowUp");
   await hasSaid(caption, /N = 3, W = 2 and R = 1/);
   await skipToTheEnd(page);
-  await says(caption, /\(R = 1\). They don't overlap, so the client gets the stale v1./);
+  await says(caption, /\(R = 1\). They don't overlap, so the client gets the stale “milk”./);
   assert.equal(await brackets.getAttribute("aria-label"), "Written: S1 and S2. Read: S3. No overlap.");
   await checkAndClose(page);
 });

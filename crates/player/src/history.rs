@@ -2,14 +2,17 @@
 
 use replicarium_consistency::picture::{Picture, View as Window};
 use replicarium_consistency::{Answer, Level};
-use replicarium_engine::sim::NodeId;
-use replicarium_engine::world::View;
+use replicarium_engine::sim::{EventId, NodeId, OperationId};
+use replicarium_engine::world::{EventKind, OperationKind, View};
 use replicarium_session::{HistoryRecorder, JudgedHistory, Session};
+use replicarium_stage::scene::short_text;
 
 use crate::story::client_name;
 
 /// More bars than this leave no room for their labels on a phone.
 const BARS_LIMIT: usize = 7;
+/// A longer text has no room on a bar.
+const TEXT_CHARACTERS: usize = 7;
 
 /// A history is judged again when any of these changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +52,8 @@ impl HistoryPanel {
         whole.seek(whole.end());
         let mut recorder = HistoryRecorder::default();
         recorder.read(&whole, usize::MAX);
+        let end = whole.view();
+        recorder.set_labels(short_texts(&whole, &end).unwrap_or_default());
         let names = session.names();
         let name = |node: NodeId| match node {
             NodeId::Client(client) => client_name(client, view, &names),
@@ -64,8 +69,37 @@ impl HistoryPanel {
                 let first = &history.operations()[key.operations[key.operations.len() - BARS_LIMIT]];
                 window.window = Some((first.invoked.time, whole.now().since(whole.start()).as_micros()));
             }
-            Picture::new(&history, key, &window)
+            let mut picture = Picture::new(&history, key, &window);
+            mark_pending(&mut picture, &whole, &end);
+            picture
         });
         Self { picture, promise: failing.map(|key| whole.consistency_promise(&key.key).sentence), state }
+    }
+}
+
+/// The texts of all writes, if they are short and different enough to stand for their versions.
+fn short_texts(session: &Session, view: &View) -> Option<Vec<(OperationId, String)>> {
+    let mut texts: Vec<(OperationId, String)> = Vec::new();
+    for write in view.operations.iter().filter(|operation| operation.kind == OperationKind::Write) {
+        let text = short_text(session.written_by(write.id)?)?;
+        if text.chars().count() > TEXT_CHARACTERS || texts.iter().any(|(_, other)| *other == text) {
+            return None;
+        }
+        texts.push((write.id, text));
+    }
+    Some(texts)
+}
+
+/// A history doesn't distinguish an operation that is in progress from one that timed out.
+fn mark_pending(picture: &mut Picture, session: &Session, view: &View) {
+    for bar in picture.rows.iter_mut().flat_map(|row| &mut row.bars) {
+        let start = bar.reference.and_then(|event| session.events().find(EventId(event)));
+        if let Some(EventKind::OperationStarted { operation, .. }) = start.map(|event| event.kind)
+            && view.operations.iter().any(|one| one.id == operation && one.ended.is_none())
+        {
+            for text in [&mut bar.label, &mut bar.description] {
+                *text = text.replace("(unknown)", "(waiting)");
+            }
+        }
     }
 }

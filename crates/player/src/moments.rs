@@ -4,7 +4,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::EventKind;
 use replicarium_session::Session;
 
-use crate::story::{Beat, Narrator};
+use crate::story::{Beat, Narrator, in_plain_words};
 
 /// Events within this time share a moment, because messages on a link are microseconds apart.
 const RESOLUTION: Span = Span::from_millis(1);
@@ -39,7 +39,9 @@ pub fn moments(session: &Session, until: Time) -> Vec<Moment> {
             |event| matches!(event.kind, EventKind::OperationDone { operation, .. } if narrator.follows(operation)),
         );
         let acked_at = ack.as_ref().map_or(Time::ZERO, |event| event.at);
-        let sentence = ack.map(|event| session.sentence(&event));
+        let sentence = ack.map(|event| {
+            narrator.text_with_texts(&in_plain_words(&session.sentence(&event), &session.view()), &session)
+        });
         narrator.read(&session);
         let is_beat = narrator.number() != number;
         if is_beat || sentence.is_some() {

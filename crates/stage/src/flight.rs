@@ -28,14 +28,18 @@ impl Flight {
     /// two sites' updates don't meet.
     #[must_use]
     pub fn of(message: &MessageView, route: &Route, now: Time, reduced_motion: bool) -> Self {
+        let clearance = if message.kind == MessageKind::Heartbeat { HEARTBEAT_CLEARANCE } else { CLEARANCE };
+        Self::within(message, route, now, reduced_motion, (clearance / route.length().max(1.0)).min(0.3))
+    }
+
+    /// The same, with this share of the path left free at each end.
+    pub(crate) fn within(message: &MessageView, route: &Route, now: Time, reduced_motion: bool, margin: f64) -> Self {
         let share = |from: Time, moment: Time| {
             let whole = message.arrives.since(from).as_micros();
             if whole == 0 { 1.0 } else { ratio(moment.since(from).as_micros().min(whole), whole) }
         };
         let rest = if message.kind == MessageKind::Update { 0.8 } else { 0.5 };
         let progress = if reduced_motion { rest } else { share(message.sent, message.lost.unwrap_or(now).min(now)) };
-        let clearance = if message.kind == MessageKind::Heartbeat { HEARTBEAT_CLEARANCE } else { CLEARANCE };
-        let margin = (clearance / route.length().max(1.0)).min(0.3);
         let (at, angle) = in_lane(route, margin + progress * (1.0 - 2.0 * margin));
         Self { at, angle, dying: message.lost.map(|lost| share(lost, now)), doomed: message.doomed }
     }

@@ -2,6 +2,7 @@
 //!
 //! The stage draws these things without being asked:
 //!
+//! - Servers, badges, copies and messages look as in the table: see `view/symbols.css` and `message_chip.rs`.
 //! - A message with an edit shows its change, such as “+3”. A primary or a CRDT's site lists its last changes, and
 //!   marks a duplicate *ignored* or *again*.
 //! - Siblings have their version vectors side by side, for the file used last and up to five servers.
@@ -18,6 +19,7 @@
 #![cfg(not(all(test, target_arch = "wasm32")))]
 
 mod contents;
+pub mod excerpt;
 pub mod export;
 pub mod flight;
 mod flows;
@@ -29,6 +31,7 @@ pub mod interpreter;
 pub mod layout;
 pub mod logs;
 pub mod media;
+mod message_chip;
 pub mod painter;
 pub mod scene;
 pub mod shapes;

@@ -1,13 +1,14 @@
 //! The logs of a group that elects its own leader, side by side.
 
-use replicarium_engine::replication::{ConsensusRole, EntryKind};
-use replicarium_engine::sim::ServerId;
+use replicarium_engine::replication::{ConsensusRole, EntryKind, Version};
+use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::{ConsensusServerView, ConsensusView, LogEntryView, ServerStatus};
 use replicarium_scenario::StagePart;
 use replicarium_session::Session;
 use yew::prelude::*;
 
 use crate::contents::change_label;
+use crate::excerpt::Excerpt;
 
 /// The style sheet of [`Logs::table`].
 pub const STYLES: &str = include_str!("logs.css");
@@ -39,8 +40,8 @@ pub enum Cell {
 pub struct Votes {
     /// The votes granted so far.
     pub granted: usize,
-    /// The votes needed to win.
-    pub needed: usize,
+    /// The number of servers that may vote.
+    pub voters: usize,
 }
 
 /// One server.
@@ -54,7 +55,7 @@ pub struct Row {
     pub state: String,
     /// Its current term.
     pub term: u64,
-    /// The votes that it has and needs, while it asks for them.
+    /// Its votes, while it asks for them.
     pub votes: Option<Votes>,
     /// Whether it believes that it is the leader.
     pub is_leader: bool,
@@ -79,12 +80,27 @@ fn entry_at(server: &ConsensusServerView, index: u64) -> Option<&LogEntryView> {
     server.log.get(usize::try_from(index.checked_sub(server.snapshot_index + 1)?).ok()?)
 }
 
+fn is_committed(view: &ConsensusView, entry: &LogEntryView) -> bool {
+    view.servers.iter().any(|other| {
+        entry.index <= other.commit_index && entry_at(other, entry.index).is_some_and(|same| same.term == entry.term)
+    })
+}
+
+/// The versions in a server's log that no server knows to be committed.
+pub(crate) fn uncommitted_versions(view: &ConsensusView, server: &ConsensusServerView) -> Vec<(FileId, Version)> {
+    // An entry that another server's snapshot covers can't be compared.
+    let compacted = view.servers.iter().map(|other| other.snapshot_index).max().unwrap_or(0);
+    let entries = server.log.iter().rev().take_while(|entry| entry.index > compacted && !is_committed(view, entry));
+    let version = |entry: &LogEntryView| match entry.kind {
+        EntryKind::Update { file, version, .. } => Some((file, version)),
+        _ => None,
+    };
+    entries.filter_map(version).collect()
+}
+
 fn cell(view: &ConsensusView, server: &ConsensusServerView, index: u64, session: &Session) -> Cell {
     let Some(entry) = entry_at(server, index) else {
         return if index <= server.snapshot_index { Cell::Snapshot } else { Cell::Empty };
-    };
-    let has_committed = |other: &ConsensusServerView| {
-        index <= other.commit_index && entry_at(other, index).is_some_and(|same| same.term == entry.term)
     };
     let summary = match entry.kind {
         EntryKind::NoOp => entry.label.clone(),
@@ -92,12 +108,7 @@ fn cell(view: &ConsensusView, server: &ConsensusServerView, index: u64, session:
         EntryKind::Update { write, version, .. } => change_label(session, write.operation, true, 20)
             .map_or_else(|| version.to_string(), |text| text.replace(['“', '”'], "")),
     };
-    Cell::Entry {
-        term: entry.term.0,
-        summary,
-        is_committed: view.servers.iter().any(has_committed),
-        label: entry.label.clone(),
-    }
+    Cell::Entry { term: entry.term.0, summary, is_committed: is_committed(view, entry), label: entry.label.clone() }
 }
 
 fn state(server: &ConsensusServerView) -> String {
@@ -129,7 +140,7 @@ impl Logs {
                 state: names.apply(state(server)),
                 term: server.term.0,
                 votes: (is_up && is_asking)
-                    .then_some(Votes { granted: server.votes.len(), needed: server.votes_needed }),
+                    .then_some(Votes { granted: server.votes.len(), voters: server.voters.len() }),
                 is_leader: is_up && server.role == Some(ConsensusRole::Leader),
                 can_time_out: is_up && server.timer.is_some(),
                 cells: (first_index..=last).map(|index| cell(view, server, index, session)).collect(),
@@ -180,7 +191,7 @@ fn draw(cell: &Cell, is_large: bool) -> Html {
         Cell::Entry { term, is_committed, label, summary } => (
             classes!(format!("term-{}", term % 6), is_committed.then_some("committed")),
             if is_large {
-                html! { <><small>{ format!("term {term}") }</small><bdi>{ summary.clone() }</bdi></> }
+                html! { <><small>{ format!("term {term}") }</small><bdi>{ Excerpt::of_label(summary).draw() }</bdi></> }
             } else {
                 term.to_string().into()
             },

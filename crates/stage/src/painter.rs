@@ -1,8 +1,8 @@
-//! The messages in flight, drawn on a canvas: a symbol for each, or a flow for a busy link.
+//! The messages in flight, drawn on a canvas: a chip or a symbol for each, or a flow for a busy link.
 
 use std::borrow::Cow;
 
-use replicarium_engine::sim::{NodeId, Time};
+use replicarium_engine::sim::{MessageId, NodeId, Time};
 use replicarium_engine::world::{MessageKind, MessageView, Traffic};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
@@ -11,11 +11,14 @@ use crate::flight::{Flight, in_lane, ratio};
 use crate::flows::{self, Flow};
 use crate::geometry::{Point, Rect, Route};
 use crate::hue::hue_index;
+use crate::message_chip::{MessageChip, TYPE_SIZE};
 use crate::shapes::{Palette, burst, shape};
 use crate::sprites::Sprites;
 
 /// With more messages than this their labels would cover each other.
 pub(crate) const LABELS_LIMIT: usize = 40;
+/// With more messages than this, besides heartbeats, all are symbols.
+const CHIPS_LIMIT: usize = 12;
 /// Above this number of messages, their symbols gradually shrink.
 const ROOMY: u32 = 48;
 /// The smallest size of a symbol, relative to its usual one.
@@ -48,6 +51,11 @@ pub trait Surface {
     /// The text beside a message.
     fn label<'a>(&self, message: &'a MessageView) -> Cow<'a, str>;
 
+    /// The text or the edit that a message carries, even if it is too long for a label.
+    fn contents(&self, _message: &MessageView) -> Option<&str> {
+        None
+    }
+
     /// The size of symbols and labels, relative to the usual one.
     fn symbol_size(&self) -> f64 {
         1.0
@@ -69,6 +77,7 @@ pub struct Painter {
     target: Option<Target>,
     sprites: Sprites,
     flows: Vec<Flow>,
+    chips: Vec<MessageChip>,
     is_empty: bool,
 }
 
@@ -96,6 +105,11 @@ impl Painter {
         Some(())
     }
 
+    /// The message whose chip was last drawn at this point.
+    pub(crate) fn chip_at(&self, point: Point) -> Option<MessageId> {
+        self.chips.iter().find(|chip| chip.rect.grown(4.0).contains(point)).map(|chip| chip.message)
+    }
+
     /// Draws one frame.
     pub fn paint(&mut self, canvas: &HtmlCanvasElement, surface: &dyn Surface, Traffic { now, messages }: Traffic<'_>) {
         if self.begin(canvas, surface.extent(), messages.len()).is_none() {
@@ -104,8 +118,9 @@ impl Painter {
         let Some(target) = &self.target else { return };
         let length = |from, to| surface.route(from, to).map_or(f64::MAX, |route| route.length());
         self.flows = flows::busy(messages, &self.flows, length);
-        let single: Vec<&MessageView> =
+        let mut single: Vec<&MessageView> =
             messages.iter().filter(|message| !self.flows.iter().any(|flow| flow.covers(message))).collect();
+        self.chips = take_chips(surface, &mut single, now, target.reduced_motion);
         let size = Self::size(single.len()) * surface.symbol_size();
         let scale = target.pixel_ratio * surface.extent().scale;
         let mut labels = Vec::new();
@@ -132,7 +147,8 @@ impl Painter {
         }
         labels.retain(|(_, text)| !text.is_empty());
         labels.dedup_by(|one, other| one.1 == other.1 && one.0.at == other.0.at);
-        target.labels(surface, &labels);
+        target.labels(surface, &labels, &self.chips);
+        target.chips(&self.chips, surface.symbol_size());
     }
 
     /// The size of each of so many symbols, relative to the usual one.
@@ -217,7 +233,18 @@ impl Target {
         flight
     }
 
-    fn labels(&self, surface: &dyn Surface, labels: &[(Flight, Cow<'_, str>)]) {
+    fn chips(&self, chips: &[MessageChip], size: f64) {
+        if chips.is_empty() {
+            return;
+        }
+        self.context.set_font(&format!("600 {:.0}px {}", TYPE_SIZE * size, self.palette.font));
+        self.context.set_text_align("center");
+        for chip in chips {
+            chip.paint(&self.context, &self.palette);
+        }
+    }
+
+    fn labels(&self, surface: &dyn Surface, labels: &[(Flight, Cow<'_, str>)], chips: &[MessageChip]) {
         if labels.is_empty() {
             return;
         }
@@ -230,7 +257,7 @@ impl Target {
         context.set_line_width(3.5);
         context.set_stroke_style_str(&self.palette.panel);
         let measure = |text: &str| context.measure_text(text).map_or(20.0, |metrics| metrics.width());
-        for (Point { x, y }, flight, text) in place_labels(surface, labels, &measure) {
+        for (Point { x, y }, flight, text) in place_labels(surface, labels, chips, &measure) {
             context.set_fill_style_str(if flight.doomed { &self.palette.lost } else { &self.palette.ink });
             context.stroke_text(text, x, y).ok();
             context.fill_text(text, x, y).ok();
@@ -238,16 +265,45 @@ impl Target {
     }
 }
 
+/// Takes out the messages that have room for a chip.
+pub(crate) fn take_chips(
+    surface: &dyn Surface,
+    messages: &mut Vec<&MessageView>,
+    now: Time,
+    is_resting: bool,
+) -> Vec<MessageChip> {
+    let mut chips: Vec<MessageChip> = Vec::new();
+    if messages.iter().filter(|message| message.kind != MessageKind::Heartbeat).count() > CHIPS_LIMIT {
+        return chips;
+    }
+    let stage = Rect { x: 0.0, y: 0.0, width: surface.extent().width, height: surface.extent().height };
+    messages.retain(|message| {
+        let Some(route) = surface.route(message.from, message.to) else { return true };
+        let chip = |text: &str| MessageChip::of(message, text, &route, now, is_resting, surface.symbol_size());
+        let chip = surface.contents(message).and_then(chip).or_else(|| chip(&surface.label(message)));
+        let Some(mut chip) = chip else { return true };
+        chip.rect = chip.rect.kept_in(&stage);
+        let has_room =
+            surface.has_room(&chip.rect) && !chips.iter().any(|other| other.rect.grown(-3.0).overlaps(&chip.rect));
+        if has_room {
+            chips.push(chip);
+        }
+        !has_room
+    });
+    chips
+}
+
 /// The labels that have room, each with the centre of its baseline. An earlier one has precedence over a later one.
 pub(crate) fn place_labels<'a>(
     surface: &dyn Surface,
     labels: &'a [(Flight, Cow<'_, str>)],
+    chips: &[MessageChip],
     measure: &dyn Fn(&str) -> f64,
 ) -> Vec<(Point, &'a Flight, &'a str)> {
     let size = surface.symbol_size();
     let mut placed = Vec::new();
     let stage = Rect { x: 0.0, y: 0.0, width: surface.extent().width, height: surface.extent().height };
-    let mut taken: Vec<Rect> = Vec::new();
+    let mut taken: Vec<Rect> = chips.iter().map(|chip| chip.rect).collect();
     for (flight, text) in labels {
         let width = measure(text);
         let place = flight.label_place(width / 2.0, size);

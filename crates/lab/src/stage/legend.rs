@@ -37,10 +37,12 @@ const MESSAGES: [LegendEntry; 10] = [
     entry("l-lost", LOST_PATH, "lost, or about to be (red)"),
 ];
 
-const SERVERS: [LegendEntry; 5] = [
+const SERVERS: [LegendEntry; 7] = [
     entry("l-server", CARD, "running server"),
     entry("l-leader", CARD, "the one that takes writes"),
-    entry("l-down", CARD, "paused, crashed or killed"),
+    entry("l-paused", "M-11 -6 h22 v12 h-22 Z M-5 -6 v12 M0 -6 v12 M5 -6 v12", "paused"),
+    entry("l-crashed", CARD, "crashed"),
+    entry("l-down", CARD, "killed"),
     entry("l-timer", "M0 -9 a9 9 0 1 1 -9 9", "time left until an election"),
     entry("l-bar", "M-11 -2 h14 v4 h-14 Z", "bar: its last 64 updates"),
 ];

@@ -20,7 +20,7 @@ use std::rc::Rc;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::Roles;
-use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId, Span};
+use replicarium_engine::sim::{ClientId, Content, FileId, NodeId, ServerId, Span};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
@@ -84,6 +84,11 @@ fn entries(view: &View) -> Vec<LedgerRow> {
 }
 
 impl Board {
+    /// The contents with which a file's texts are compared.
+    pub(crate) fn recent(&self, file: FileId) -> &[Content] {
+        self.rows.iter().find(|row| row.file == file).map_or(&[], |row| &row.recent)
+    }
+
     pub(crate) fn now(session: &Session) -> Self {
         Self::of(session, &session.view())
     }

@@ -6,6 +6,7 @@ use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, CopyCount, CopyView, EventKind, OperationKind, OutcomeView, View};
 use replicarium_session::{Session, Subject};
+use replicarium_stage::excerpt::recent_contents;
 
 use super::column::{Column, ServerState};
 use super::origin::{given, has_visitors_backup};
@@ -111,6 +112,8 @@ pub(crate) struct Row {
     pub(crate) pending_requests: usize,
     /// How many servers a write needs.
     pub(crate) fewest: usize,
+    /// The contents with which its texts are compared.
+    pub(crate) recent: Vec<Content>,
     /// What the backup has of it.
     pub(crate) backup: Option<Content>,
     /// Whether a later write with other contents has been acknowledged.
@@ -155,6 +158,7 @@ impl Row {
                 .filter(|one| one.file == entry.file && one.ended.is_none())
                 .count(),
             fewest: session.fewest_copies(entry.file),
+            recent: recent_contents(entry.file, session, view),
             backup: None,
             is_backup_older: false,
             is_written_since_backup: is_written_since_backup(&entry.name, session),

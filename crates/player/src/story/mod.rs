@@ -15,7 +15,6 @@ mod consensus;
 mod elections;
 mod narrator;
 mod outcome;
-mod own_writes;
 mod quorum_tracker;
 mod quorums;
 mod sentences;
@@ -24,6 +23,7 @@ mod sites;
 mod survival;
 mod vocabulary;
 mod words;
+mod write_names;
 
 use replicarium_scenario::StoryStep;
 

@@ -7,11 +7,12 @@ use replicarium_session::Session;
 use replicarium_stage::scene::focus::Focus;
 use replicarium_stage::scene::primaries;
 
-use super::beat::Request;
+use super::beat::{Beat, Request};
 use super::commands::is_operation;
 use super::sentences::named;
 use super::survival::losses;
 use super::words::{client_subject, list, short_name};
+use super::write_names::{WriteNames, quoted};
 use super::{Caption, Claim, Tone, Topic, answers};
 
 /// The outcome of the last command so far. `None` if it had none but the state of the copies.
@@ -44,7 +45,13 @@ pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
         return None;
     }
     losses(&mut caption, session, view, false);
-    Some(named(caption, session, view))
+    let mut writes = WriteNames::default();
+    for event in session.events() {
+        if let EventKind::UpdateLogged { file, version, operation, .. } = event.kind {
+            writes.add(file, version, operation, false);
+        }
+    }
+    Some(writes.name(named(caption, session, view), &Beat::Summary, None, session))
 }
 
 fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session: &Session, view: &View) {
@@ -61,8 +68,11 @@ fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session
         match event.kind {
             EventKind::OperationDone { operation, version, .. } if operation == own.id => {
                 caption.claim(Claim::Done { operation, version });
-                let version = if own.kind == OperationKind::Write { format!(" as {version}") } else { String::new() };
-                caption.say(&format!("The {what} was acknowledged{version}."));
+                caption.say(&match quoted(operation, session) {
+                    _ if own.kind != OperationKind::Write => format!("The {what} was acknowledged."),
+                    Some(text) => format!("The write of {text} was acknowledged."),
+                    None => format!("The {what} was acknowledged as {version}."),
+                });
             }
             EventKind::OperationFound { operation, version, corrupt, .. } if operation == own.id => {
                 let missed = session.missed_by(operation);

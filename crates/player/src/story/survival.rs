@@ -8,7 +8,7 @@ use replicarium_session::Session;
 use replicarium_stage::scene::loss;
 
 use super::words::{list, short_name};
-use super::{Caption, Claim, Tone, own_writes, takeover_time};
+use super::{Caption, Claim, Tone, takeover_time, write_names};
 
 /// After more letters than this, a caption has no room for both a loss and its reason.
 const SHORT_SENTENCE: usize = 45;
@@ -166,7 +166,7 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
     let write = match lost {
         Some(_) if is_deletion => format!("A deletion of {name}"),
         Some(lost) => takeover_time(session)
-            .and_then(|_| own_writes::quoted(lost.operation, session))
+            .and_then(|_| write_names::quoted(lost.operation, session))
             .unwrap_or_else(|| format!("{name} {version}")),
         None => format!("A write of {name}"),
     };

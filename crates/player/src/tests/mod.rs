@@ -130,7 +130,7 @@ fn the_opening_shows_an_update_that_waits_for_an_ack() {
         notes.extend(visit.run.scene().waiting.clone().map(|waiting| waiting.text));
     }
     assert!(notes.iter().any(|text| text == "The next update waits for acks from S2 and S3."), "{notes:?}");
-    assert!(visit.has_seen("allows the next update: notes.txt v3"), "{}", visit.transcript());
+    assert!(visit.has_seen("allows the next update: “Meet at 7”"), "{}", visit.transcript());
     assert_eq!(visit.run.caption().text(), "notes.txt has 3 copies. draft.txt has only one copy, on S1.");
 }
 

@@ -39,14 +39,14 @@ fn reading(visit: &Visit) -> &Reading {
 fn the_caption_names_the_overlap_that_the_brackets_show() {
     let visit = watched(built_in("quorum-overlap").clone());
     let overlap = visit.run.scene().sets.as_ref().unwrap().overlap();
-    let expected = format!("They overlap in {}, so the client gets v2.", overlap[0]);
+    let expected = format!("They overlap in {}, so the client gets “milk, eggs”.", overlap[0]);
     assert!(overlap.len() == 1 && visit.run.caption().text().ends_with(&expected), "{}", visit.transcript());
 }
 
 #[test]
 fn a_read_that_misses_the_write_is_called_stale() {
     let visit = watched(built_in("quorum-stale-read").clone());
-    assert!(visit.has_seen("They don't overlap, so the client gets the stale v1."), "{}", visit.transcript());
+    assert!(visit.has_seen("They don't overlap, so the client gets the stale “milk”."), "{}", visit.transcript());
 }
 
 #[test]

@@ -10,14 +10,11 @@ use crate::run::Run;
 /// The panel, if the run has one. `seek` gets the time of a bar that is clicked, in microseconds on the run's clock.
 pub(super) fn draw(run: &Run, seek: Option<&Callback<u64>>) -> Html {
     let Some(panel) = &run.shown().history else { return Html::default() };
+    let Some(picture) = &panel.picture else { return Html::default() };
     html! {
         <section class="history-panel" aria-label="History" tabindex={seek.is_none().then_some("0")}>
-            if let Some(picture) = &panel.picture {
-                <p>{ history::verdict(picture) }{ " " }<span class="history-promise">{ panel.promise.clone() }</span></p>
-                { history::bars(picture, true, seek) }
-            } else {
-                <p class="history-promise">{ "Each read and write will appear here as a bar, from its request to its answer." }</p>
-            }
+            <p>{ history::verdict(picture) }{ " " }<span class="history-promise">{ panel.promise.clone() }</span></p>
+            { history::bars(picture, true, seek) }
         </section>
     }
 }

@@ -120,7 +120,11 @@ impl Writer<'_> {
             let radius = length("border-top-left-radius").unwrap_or(f64::MAX).min(rect.height() / 2.0);
             let fill = painted("fill", &fill);
             let stroke = if border > 0.0 { painted("stroke", &value("border-top-color")) } else { String::new() };
-            let dashes = if ["solid", "double"].contains(&value("border-top-style").as_str()) { "none" } else { "4 3" };
+            let dashes = match value("border-top-style").as_str() {
+                "solid" | "double" => "none",
+                "dotted" => "1.5 2.5",
+                _ => "4 3",
+            };
             let looks = format!(r#"{fill} {stroke} stroke-width="{border:.1}" stroke-dasharray="{dashes}""#);
             let is_open_below = length("border-bottom-width") == Some(0.0) && length("border-left-width") > Some(0.0);
             if is_open_below {

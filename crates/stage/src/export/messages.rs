@@ -8,8 +8,10 @@ use replicarium_engine::world::{MessageKind, Traffic};
 use super::colour::painted;
 use super::{attribute, escaped};
 use crate::flight::Flight;
+use crate::geometry::Rect;
 use crate::hue::hue_index;
-use crate::painter::{LABELS_LIMIT, Painter, Surface, place_labels};
+use crate::message_chip::{ARROW_SIZE, Colours, MessageChip, TYPE_SIZE};
+use crate::painter::{LABELS_LIMIT, Painter, Surface, place_labels, take_chips};
 use crate::shapes::{LOST_PATH, Palette, path};
 use crate::words::text_width;
 
@@ -18,7 +20,9 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
     let size = Painter::size(traffic.messages.len()) * surface.symbol_size();
     let mut text = String::new();
     let mut labels = Vec::new();
-    for message in traffic.messages {
+    let mut symbols: Vec<_> = traffic.messages.iter().collect();
+    let chips = take_chips(surface, &mut symbols, traffic.now, false);
+    for message in symbols {
         let Some(route) = surface.route(message.from, message.to) else { continue };
         let flight = Flight::of(message, &route, traffic.now, false);
         let Flight { at, angle, .. } = flight;
@@ -41,7 +45,7 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
     }
     labels.retain(|(_, label)| !label.is_empty());
     let size = surface.symbol_size();
-    for (place, flight, label) in place_labels(surface, &labels, &|label| text_width(label) * 0.9 * size) {
+    for (place, flight, label) in place_labels(surface, &labels, &chips, &|label| text_width(label) * 0.9 * size) {
         write!(
             text,
             r#"<text x="{:.1}" y="{:.1}" text-anchor="middle" font-weight="600" font-size="{:.0}" font-family="{}" {} {} stroke-width="3.5" stroke-linejoin="round" paint-order="stroke">{}</text>"#,
@@ -55,7 +59,22 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
         )
         .ok()?;
     }
+    text.extend(chips.iter().map(|one| chip(one, size, palette)));
     Some(format!(r#"<g class="messages" transform="scale({:.4})">{text}</g>"#, surface.extent().scale))
+}
+
+fn chip(chip: &MessageChip, size: f64, palette: &Palette) -> String {
+    let Colours { border, text, tint } = chip.colours(palette);
+    let Rect { x, y, width, height } = chip.rect;
+    let rect =
+        format!(r#"rect x="{x:.1}" y="{y:.1}" width="{width:.1}" height="{height:.1}" rx="{:.1}""#, chip.radius());
+    let fill = painted("fill", border);
+    [
+        format!(r#"<{rect} {} {} stroke-width="1.5"/>"#, painted("fill", &palette.panel), painted("stroke", border)),
+        format!(r#"<{rect} {fill} opacity="{tint:.2}"/>"#),
+        format!(r#"<path transform="translate({:.1} {:.1}) rotate({:.1}) scale({ARROW_SIZE:.1})" d="{}" {fill}/>"#, chip.arrow().x, chip.arrow().y, chip.angle.to_degrees(), path(MessageKind::Update)),
+        format!(r#"<text x="{:.1}" y="{:.1}" text-anchor="middle" font-weight="600" font-size="{:.0}" font-family="{}" {}>{}</text>"#, chip.baseline().x, chip.baseline().y, TYPE_SIZE * size, attribute(&palette.font), painted("fill", text), escaped(&chip.text)),
+    ].concat()
 }
 
 /// The fill, the stroke and the stroke's width.

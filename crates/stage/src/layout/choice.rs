@@ -13,6 +13,8 @@ const WIDE: f64 = 900.0;
 const NAMES_LIMIT: usize = 4;
 const NAME_WIDTH: f64 = 80.0;
 
+const SHORTEST_IN_CHAIN: f64 = 56.0;
+
 /// A stage of this width is enlarged so much that its cards and links compete for the room.
 const PROJECTOR_WIDTH: f64 = 1_500.0;
 
@@ -23,7 +25,9 @@ fn is_projected(input: &Input) -> bool {
 /// The most detailed style that leaves the links long, or else the arrangement with the longest links.
 /// One in which every copy has its name comes first.
 pub(super) fn best(input: &Input, bounds: Rect) -> Option<Vec<Node>> {
-    let may_name = input.servers.iter().all(|server| server.copies <= NAMES_LIMIT) && bounds.width > WIDE;
+    let may_name = input.servers.iter().all(|server| server.copies <= NAMES_LIMIT)
+        && bounds.width > WIDE
+        && input.topology != Topology::Line;
     let named = if may_name { best_of(input, bounds, true) } else { None };
     named.or_else(|| best_of(input, bounds, false))
 }
@@ -72,7 +76,10 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
                 best = Some((score, style, index));
             }
         }
-        if best.is_some_and(|(score, ..)| score >= long_enough) {
+        // A chain's contents matter more than the length of its links.
+        let enough =
+            if input.topology == Topology::Line && style == Style::Tight(1) { SHORTEST_IN_CHAIN } else { long_enough };
+        if best.is_some_and(|(score, ..)| score >= enough) {
             break;
         }
     }

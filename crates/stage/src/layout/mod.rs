@@ -9,6 +9,7 @@ mod choice;
 mod clients;
 mod column;
 mod coordinator;
+mod fan;
 mod grid;
 mod link_marks;
 mod node;
@@ -63,6 +64,7 @@ fn projector_scale(input: &Input) -> f64 {
 enum Routing {
     #[default]
     AroundNodes,
+    Fan,
     Ring,
     Column,
     Row,
@@ -130,6 +132,7 @@ impl Layout {
 
     fn of_cluster(input: &Input, mut scale: f64) -> Self {
         let routing = match input.topology {
+            Topology::Fan => Routing::Fan,
             Topology::Ring => Routing::Ring,
             Topology::Column => Routing::Column,
             Topology::Row => Routing::Row,
@@ -138,7 +141,7 @@ impl Layout {
         scale = match routing {
             Routing::Column => scale.min(column::largest_scale(input)),
             Routing::Row => scale.min(row::largest_scale(input)),
-            Routing::Ring | Routing::AroundNodes => scale,
+            Routing::Ring | Routing::Fan | Routing::AroundNodes => scale,
         };
         while scale > SMALLEST_SCALE {
             let attempt = |strip| Self::attempt(input, routing, scale, strip);
@@ -235,7 +238,7 @@ impl Layout {
         let shares = (1..=10).rev().map(|tenths| Point::default().towards(offset, f64::from(tenths) / 10.0));
         if let Some(moved) = shares.map(|by| rect.moved(by).kept_in(&room)).find(is_free) {
             self.nodes[index].rect = moved;
-            if self.routing != Routing::Ring {
+            if matches!(self.routing, Routing::Row | Routing::Column) {
                 self.routing = Routing::AroundNodes;
             }
         }
@@ -298,6 +301,7 @@ impl Layout {
         let has_coordinator = matches!(to.id, NodeId::Coordinator(_));
         match self.routing {
             Routing::Ring => ring::route(from, to),
+            Routing::Fan if !has_coordinator => fan::route(from, to, &self.nodes, self.room),
             Routing::Row if !has_coordinator => row::route(from, to, &self.nodes),
             Routing::Column if !has_coordinator => column::route(from, to, &self.nodes),
             _ => route::clear(from, to, &self.nodes, self.room).unwrap_or_else(|| route::direct(from, to)),

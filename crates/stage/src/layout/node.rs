@@ -93,7 +93,7 @@ pub(super) struct Server {
     pub(super) copies: usize,
 }
 
-/// What a layout depends on.
+/// What a layout depends on. It has no roles, so servers keep their places at a failover.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Input {
     pub(super) width: f64,
@@ -101,7 +101,6 @@ pub struct Input {
     pub(super) topology: Topology,
     /// The servers, in the order in which they are placed.
     pub(super) servers: Vec<Server>,
-    pub(super) hub: Option<ServerId>,
     pub(super) clients: Vec<NodeId>,
     /// The clients that belong beside a server.
     pub(super) uses: Vec<(NodeId, NodeId)>,
@@ -167,7 +166,6 @@ impl Input {
             height,
             topology: scene.topology,
             servers,
-            hub: if scene.topology == Topology::Fan { scene.hub } else { None },
             clients: scene.clients.iter().map(|client| NodeId::Client(client.id)).collect(),
             uses: if scene.clients.len() > 1 || scene.topology == Topology::Sites {
                 scene.clients.iter().filter_map(used).collect()
@@ -197,11 +195,6 @@ impl Input {
     /// The width that a small card needs for its name and the button *Restart*, up to a limit.
     pub(super) fn named_card_width(&self) -> f64 {
         (self.server_name_width * BOLD * 13.0 / 12.0 + 74.0).min(138.0).round()
-    }
-
-    /// Keeps the server that an earlier input had in the middle.
-    pub(crate) fn with_hub_of(self, earlier: &Self) -> Self {
-        Self { hub: earlier.hub, ..self }
     }
 
     /// The room that a server needs above it for the name of its zone.

@@ -10,6 +10,8 @@ const WIDEST_SHARE: f64 = 0.46;
 const TALLEST_SHARE: f64 = 0.54;
 /// Below this scale their text can't be read.
 const SMALLEST_SCALE: f64 = 0.78;
+/// The least width of a panel that prefers the bottom.
+const FLAT_WIDTH: f64 = 350.0;
 /// The room that the lab's cluster keeps for its zones and menus.
 const LAB_CLUSTER: (f64, f64) = (420.0, 340.0);
 /// The room in which three or more sites can still show their values.
@@ -42,7 +44,11 @@ fn place(input: &Input, sizes: &[(f64, f64)]) -> Option<Split> {
     let strip = ((width * WIDEST_SHARE).min(width - kept.0), (height * TALLEST_SHARE).min(height - kept.1));
     let beside = ((strip.0 - MARGIN) / widest).min(height / stacked).min(largest);
     let below = ((width - MARGIN) / widest).min(strip.1 / stacked).min(largest);
-    let is_beside = beside * if width > height * 1.6 { 1.15 } else { 0.9 } > below;
+    // A wide, low panel would leave most of a strip at the side empty.
+    let is_flat = widest >= FLAT_WIDTH && stacked < height * 0.32 && width < height * 2.6;
+    let is_beside = !is_flat && beside * if width > height * 1.6 { 1.15 } else { 0.9 } > below;
+    let below =
+        if is_flat { ((width - MARGIN) / widest).min(strip.1 * 0.7 / stacked).min(largest * 1.4) } else { below };
     let scale = Some(if is_beside { beside } else { below }).filter(|scale| *scale >= SMALLEST_SCALE)?;
     let (cluster, middle, mut y) = if is_beside {
         let left = width - widest * scale - MARGIN;

@@ -7,7 +7,7 @@ use super::*;
 const STAGES: [(f64, f64); 6] =
     [(322.0, 226.0), (670.0, 300.0), (700.0, 230.0), (378.0, 470.0), (1_342.0, 470.0), (1_896.0, 780.0)];
 
-fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, height): (f64, f64)) -> Input {
+fn input(topology: Topology, servers: u16, copies: usize, (width, height): (f64, f64)) -> Input {
     let servers = (1..=servers).map(|id| Server { id: ServerId(id), zone: ZoneId(0), copies }).collect();
     Input {
         zone_name_width: 0.0,
@@ -17,7 +17,6 @@ fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, heig
         height,
         topology,
         servers,
-        hub: Some(ServerId(hub)),
         clients: vec![NodeId::Client(ClientId(1))],
         uses: Vec::new(),
         coordinators: Vec::new(),
@@ -35,7 +34,7 @@ fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, heig
 fn the_whole_cluster_fits_every_stage() {
     for topology in [Topology::Fan, Topology::Line, Topology::Pair, Topology::Mesh] {
         for (stage, servers, copies) in cases(12) {
-            let input = input(topology, servers, servers, copies, stage);
+            let input = input(topology, servers, copies, stage);
             let Layout { nodes, bounds, .. } = Layout::new(&input);
             assert_eq!(nodes.len(), usize::from(servers) + 1);
             for (index, Node { rect, .. }) in nodes.iter().enumerate() {
@@ -55,8 +54,8 @@ fn cases(most_servers: u16) -> impl Iterator<Item = ((f64, f64), u16, usize)> {
 #[test]
 fn a_primary_has_a_long_clear_link_to_each_of_up_to_seven_replicas() {
     for (stage, servers, copies) in cases(8) {
-        for hub in [1, servers] {
-            let input = input(Topology::Fan, servers, hub, copies, stage);
+        for hub in 1..=servers {
+            let input = input(Topology::Fan, servers, copies, stage);
             let layout = Layout::new(&input);
             let hub = NodeId::Server(ServerId(hub));
             let least = match stage.0 {
@@ -78,22 +77,24 @@ fn a_primary_has_a_long_clear_link_to_each_of_up_to_seven_replicas() {
 #[test]
 fn up_to_eight_servers_have_room_for_the_names_of_four_files_on_a_laptop() {
     for servers in 1..=8 {
-        let layout = Layout::new(&input(Topology::Fan, servers, 1, 4, STAGES[4]));
+        let layout = Layout::new(&input(Topology::Fan, servers, 4, STAGES[4]));
         assert!(layout.nodes.iter().all(|node| choice::has_names(node, 4)), "{:?}", layout.nodes);
     }
 }
 
 #[test]
-fn three_servers_keep_their_places_after_a_failover() {
-    for stage in [STAGES[1], STAGES[3], STAGES[4]] {
-        let places = |hub| Layout::new(&input(Topology::Fan, 3, hub, 2, stage)).nodes;
-        assert_eq!(places(1), places(2), "{stage:?}");
+fn a_zone_with_three_of_four_servers_is_drawn_once() {
+    for stage in [(374.0, 230.0), STAGES[1], STAGES[3], STAGES[4]] {
+        let mut input = input(Topology::Fan, 4, 1, stage);
+        input.servers[3].zone = ZoneId(1);
+        input.zones = vec![ZoneId(0), ZoneId(1)];
+        assert_eq!(assert_clear(&input).areas.len(), 2, "{stage:?}");
     }
 }
 
 #[test]
 fn a_chain_of_five_is_a_line_on_a_laptop() {
-    let layout = Layout::new(&input(Topology::Line, 5, 1, 1, STAGES[4]));
+    let layout = Layout::new(&input(Topology::Line, 5, 1, STAGES[4]));
     let centres: Vec<_> = layout.nodes[..5].iter().map(|node| node.rect.centre()).collect();
     assert!(centres.windows(2).all(|two| two[0].x < two[1].x && (two[0].y - two[1].y).abs() < 0.1), "{centres:?}");
 }
@@ -101,7 +102,7 @@ fn a_chain_of_five_is_a_line_on_a_laptop() {
 #[test]
 fn the_links_of_a_chain_stay_straight_and_long_in_a_figure() {
     for stage in STAGES {
-        let layout = Layout::new(&input(Topology::Line, 5, 1, 1, stage));
+        let layout = Layout::new(&input(Topology::Line, 5, 1, stage));
         for server in 1..5 {
             let route = layout.route(ServerId(server).into(), ServerId(server + 1).into()).unwrap();
             assert!(!route.is_round() && route.length() >= 35.0, "{} after S{server} on {stage:?}", route.length());
@@ -112,7 +113,7 @@ fn the_links_of_a_chain_stay_straight_and_long_in_a_figure() {
 #[test]
 fn a_ring_and_its_logs_fit_every_stage() {
     for (stage, servers, _) in cases(8) {
-        let input = input(Topology::Ring, servers, 1, 0, stage);
+        let input = input(Topology::Ring, servers, 0, stage);
         let Layout { nodes, bounds, logs, .. } = Layout::new(&input);
         let logs = logs.expect("a ring has logs");
         assert_eq!(logs.kept_in(&bounds.grown(0.01)), logs, "{input:?}");
@@ -129,7 +130,7 @@ fn a_ring_and_its_logs_fit_every_stage() {
 fn a_column_and_a_row_fit_every_stage_with_clear_links() {
     for topology in [Topology::Column, Topology::Row] {
         for (stage, servers, _) in cases(9) {
-            let input = input(topology, servers, 1, 1, stage);
+            let input = input(topology, servers, 1, stage);
             let layout = Layout::new(&input);
             let rects: Vec<Rect> = layout.nodes.iter().map(|node| node.rect).chain(layout.file_text).collect();
             for (index, rect) in rects.iter().enumerate() {
@@ -192,7 +193,7 @@ fn each_server_is_in_its_own_zone_and_nothing_is_covered() {
             for (servers, zones, coordinators) in
                 [(1, 1, 1), (3, 3, 1), (3, 1, 3), (5, 3, 1), (6, 6, 5), (9, 3, 1), (12, 4, 3)]
             {
-                let layout = assert_clear(&in_lab(input(topology, servers, 1, 3, stage), zones, coordinators));
+                let layout = assert_clear(&in_lab(input(topology, servers, 3, stage), zones, coordinators));
                 assert!(
                     stage != LAB_STAGES[0] || servers > 6 || layout.scale > 0.99,
                     "{topology:?} of {servers} is scaled down"
@@ -205,7 +206,7 @@ fn each_server_is_in_its_own_zone_and_nothing_is_covered() {
 #[test]
 fn fifty_boxes_and_a_thousand_cells_fit_a_laptop_unscaled() {
     for (servers, is_heat_map, style) in [(50, false, Style::Box), (1_000, true, Style::Cell)] {
-        let crowd = Input { is_heat_map, ..input(Topology::Crowd, servers, 1, 0, LAB_STAGES[0]) };
+        let crowd = Input { is_heat_map, ..input(Topology::Crowd, servers, 0, LAB_STAGES[0]) };
         let layout = assert_clear(&in_lab(crowd, 3, 1));
         assert!(layout.scale > 0.99 && layout.nodes[0].style == style, "{servers} servers");
     }
@@ -213,7 +214,7 @@ fn fifty_boxes_and_a_thousand_cells_fit_a_laptop_unscaled() {
 
 #[test]
 fn a_dragged_server_moves_as_far_as_there_is_room() {
-    let fan = in_lab(input(Topology::Fan, 3, 1, 1, LAB_STAGES[0]), 3, 1);
+    let fan = in_lab(input(Topology::Fan, 3, 1, LAB_STAGES[0]), 3, 1);
     let place = |offset| {
         let layout = assert_clear(&Input { offsets: vec![(ServerId(2), offset)], ..fan.clone() });
         layout.node(ServerId(2).into()).unwrap().rect
@@ -231,7 +232,7 @@ fn panels_cover_nothing_and_are_left_out_only_on_the_smallest_stages() {
     for topology in [Fan, Line, Mesh, Ring, Column, Row] {
         for (index, stage) in STAGES.into_iter().enumerate() {
             for panels in [vec![(290.0, 100.0)], vec![(350.0, 256.0)], vec![(290.0, 92.0), (290.0, 100.0)]] {
-                let input = Input { panels, ..input(topology, 5, 1, 2, stage) };
+                let input = Input { panels, ..input(topology, 5, 2, stage) };
                 let layout = Layout::new(&input);
                 assert!(index == 0 || layout.panels.len() == input.panels.len(), "{input:?}");
                 for panel in &layout.panels {
@@ -246,7 +247,7 @@ fn panels_cover_nothing_and_are_left_out_only_on_the_smallest_stages() {
 #[test]
 fn messages_above_a_row_of_shards_stay_on_the_stage() {
     for stage in &STAGES[1..] {
-        let layout = Layout::new(&input(Topology::Row, 6, 1, 1, *stage));
+        let layout = Layout::new(&input(Topology::Row, 6, 1, *stage));
         let route = layout.route(ServerId(1).into(), ServerId(6).into()).unwrap();
         assert!(route.samples().all(|(_, at)| at.y > row::MESSAGE_REACH - 0.1), "{stage:?}");
     }

@@ -57,6 +57,7 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&
             add(server.into(), text.to_owned());
             continue;
         }
+        effects.extend(group.and_then(|group| election_result(&event.kind, group)));
         effects.extend(at_server(&event.kind, roles, scene, view).filter(|(node, _)| !former_roles.contains(node)));
         effects.extend(at_client(&event, scene, session, view).map(|(client, text)| (client, text.to_owned())));
     }
@@ -111,6 +112,15 @@ fn outdated_role(event: &EventKind, scene: &Scene, view: &View) -> Option<NodeId
         _ => false,
     };
     view.servers.iter().find(has_changed).map(|server| server.id.into())
+}
+
+fn election_result(event: &EventKind, view: &ConsensusView) -> Option<(NodeId, String)> {
+    let EventKind::BecamePrimary { server, group, epoch } = *event else { return None };
+    let winner = view.servers.iter().find(|one| one.id == server && one.term == epoch)?;
+    let is_current = group == view.group && winner.role == Some(ConsensusRole::Leader) && !has_new_voters(winner);
+    is_current.then(|| {
+        (server.into(), format!("won term {epoch} with {} of {} votes", winner.votes.len(), winner.voters.len()))
+    })
 }
 
 fn has_new_voters(server: &ConsensusServerView) -> bool {

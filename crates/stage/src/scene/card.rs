@@ -18,6 +18,7 @@ use super::values::{self, Value};
 use super::zones::status_word;
 use super::{holders, loss};
 use crate::contents::short_text;
+use crate::excerpt::Excerpt;
 use crate::media::media_type;
 use crate::words::{list, short_name};
 
@@ -133,7 +134,7 @@ impl<'a> Cards<'a> {
             _ if is_crowd => (Vec::new(), server.copies.len()),
             Some(file) => {
                 let others = server.copies.iter().filter(|copy| copy.file != file.file).count();
-                (holders::chip(self.session, file, server).into_iter().collect(), others)
+                (holders::chip(self.session, self.view, file, server).into_iter().collect(), others)
             }
             None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
             None if self.view.policy.description().has(Property::CanDiverge) => {
@@ -142,7 +143,7 @@ impl<'a> Cards<'a> {
                 let files = rows[rows.len().saturating_sub(CHIPS_LIMIT)..]
                     .iter()
                     .filter_map(|row| self.session.describe(row.file));
-                (files.filter_map(|file| holders::chip(self.session, &file, server)).collect(), more)
+                (files.filter_map(|file| holders::chip(self.session, self.view, &file, server)).collect(), more)
             }
             None => self.copies(server),
         };
@@ -355,7 +356,15 @@ impl<'a> Cards<'a> {
         let durable = self.session.durable_copy(server.id, copy.file);
         let text =
             durable.and_then(|copy| copy.content.as_ref()).map_or_else(|| Some("nothing".to_owned()), short_text);
-        Some(Value { version: durable.map_or(Version(0), |copy| copy.version), text, is_list: false, timestamp: None })
+        let excerpt = durable.and_then(|old| Excerpt::of(old.content.as_ref()?, std::slice::from_ref(&copy.content)));
+        let excerpt = excerpt.or_else(|| text.clone().map(Excerpt::whole));
+        Some(Value {
+            version: durable.map_or(Version(0), |copy| copy.version),
+            text,
+            excerpt,
+            is_list: false,
+            timestamp: None,
+        })
     }
 
     /// Corrupt copies come last, where they keep their names.
@@ -401,7 +410,7 @@ impl<'a> Cards<'a> {
             state != "corrupt" && remark != Some(SHARD_REMARK) && media_type(copy.content.bytes()).is_some();
         let content = if remark == Some(SHARD_REMARK) { None } else { Some(&copy.content) };
         Chip {
-            values: Value::of(self.session, server, copy.file, copy.version, content).into_iter().collect(),
+            values: Value::of(self.session, self.view, server, copy.file, copy.version, content).into_iter().collect(),
             versions: vec![copy.version.0],
             kind,
             remark: remark.map(str::to_owned),

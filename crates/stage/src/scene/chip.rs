@@ -17,7 +17,8 @@ pub struct Chip {
     pub versions: Vec<u64>,
     /// A word beside the name, as "tombstone" or "standby".
     pub remark: Option<String>,
-    /// `data` or `parity` for a shard, `instance` for a service, `pending` for a copy that a read doesn't get yet.
+    /// `data` or `parity` for a shard, `instance` for a service, `pending` for a copy that a read doesn't get yet,
+    /// `survivor` for one that has outranked an acknowledged write.
     pub kind: &'static str,
     /// The content, if it is an intact picture.
     pub picture: Option<Content>,

@@ -9,7 +9,8 @@ use super::card::Card;
 use super::chip::AppliedChange;
 use super::outcome::APPLIED_AGAIN;
 use super::{DUPLICATE, Scene};
-use crate::contents::{LABEL_CHARACTERS, change_label, edit_label, short_text};
+use crate::contents::{LABEL_CHARACTERS, edit_label, short_text};
+use crate::excerpt::{Excerpt, recent_contents};
 use crate::painter::LABELS_LIMIT;
 use crate::words::shortened;
 
@@ -33,7 +34,13 @@ pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String
         let file = message.file?;
         let writes = session.operations_in(message.id);
         let protocol = if session.is_edited(file) { session.describe(file)?.protocol } else { session.description() };
-        let label = |write, as_edit| change_label(session, write, as_edit, LABEL_CHARACTERS);
+        let label = |write, as_edit: bool| {
+            if as_edit && let Some(edit) = session.edit_of(write) {
+                return Some(edit_label(edit));
+            }
+            let excerpt = Excerpt::of(session.written_by(write)?, &recent_contents(file, session, view))?;
+            Some(format!("“{}”", excerpt.within(LABEL_CHARACTERS)))
+        };
         match writes[..] {
             [write] if matches!(message.from, NodeId::Client(_)) => {
                 label(write, protocol.has(Property::AppliesEdits) || protocol.has(Property::ResolvesWrites))

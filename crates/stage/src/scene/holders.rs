@@ -2,7 +2,7 @@
 
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::Copy;
-use replicarium_engine::world::{FileDescription, HolderView, ServerStatus, ServerView};
+use replicarium_engine::world::{FileDescription, HolderView, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 
 use super::chip::Chip;
@@ -11,7 +11,7 @@ use crate::shard::shard_name;
 use crate::words::{list, short_name};
 
 /// What a server has of the file, or had until it was killed.
-pub(super) fn chip(session: &Session, file: &FileDescription, server: &ServerView) -> Option<Chip> {
+pub(super) fn chip(session: &Session, view: &View, file: &FileDescription, server: &ServerView) -> Option<Chip> {
     let holder = file.holders.iter().find(|holder| holder.server == server.id)?;
     let state = match holder.health {
         _ if server.status == ServerStatus::Killed => "gone",
@@ -31,7 +31,7 @@ pub(super) fn chip(session: &Session, file: &FileDescription, server: &ServerVie
     let shown = merged.map_or(&holder.copies[..], std::slice::from_ref);
     let copies = shown.iter();
     let values =
-        copies.clone().map(|copy| Value::of(session, server.id, file.file, copy.version, copy.content.as_ref()));
+        copies.clone().map(|copy| Value::of(session, view, server.id, file.file, copy.version, copy.content.as_ref()));
     Some(Chip {
         versions: copies.map(|copy| copy.version.0).collect(),
         remark: remark(holder, shown),

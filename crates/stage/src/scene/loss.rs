@@ -5,9 +5,11 @@ use replicarium_engine::sim::{FileId, OperationId, ServerId};
 use replicarium_session::Session;
 
 use super::chip::Chip;
+use crate::contents::change_label;
 
 /// The number of a file's latest losses that are searched for on the servers.
 const LOSSES_LIMIT: usize = 8;
+const LOST_CHARACTERS: usize = 10;
 
 /// Whether the last loss of a file is still to come.
 #[must_use]
@@ -35,6 +37,14 @@ pub(super) fn mark(chip: &mut Chip, server: ServerId, session: &Session) {
         chip.anomaly = Some(pending_word(session, held).to_owned());
         chip.is_doomed = true;
     } else if let Some(lost) = latest.iter().rfind(|lost| !session.is_write_held(file, lost.operation)) {
+        // The copy that won a conflict is not wrong itself.
+        if lost.outranked_by.is_some()
+            && let Some(text) = change_label(session, lost.operation, false, LOST_CHARACTERS)
+        {
+            chip.kind = "survivor";
+            chip.remark = Some(format!("{text} lost"));
+            return;
+        }
         chip.anomaly = Some(match () {
             () if lost.deletes => "deletion lost".to_owned(),
             // After a failover, another write may have the same version.

@@ -1,6 +1,6 @@
 //! The parts of a scene that show how a protocol works: logs, quorums, shards, panels and notes.
 
-use replicarium_engine::world::{FileDescription, View};
+use replicarium_engine::world::{ConsensusView, FileDescription, View};
 use replicarium_session::Session;
 
 use super::featured::Sets;
@@ -8,7 +8,7 @@ use super::panels::Panel;
 use super::rebuilt::Rebuilt;
 use super::topology::{Topology, has_several_groups};
 use super::{Scene, annotations, bad_values, edits, focus};
-use crate::logs::Logs;
+use crate::logs::{Logs, uncommitted_versions};
 
 pub(super) fn add(
     scene: &mut Scene,
@@ -27,6 +27,7 @@ pub(super) fn add(
     if let Some(group) = &group {
         scene.timers = group.servers.iter().filter_map(|server| Some((server.id, server.timer?))).collect();
         scene.waiting = None;
+        mark_uncommitted(scene, group);
     }
     if let Some(file) = featured {
         scene.rebuilt = Rebuilt::of(session, view, file, before.and_then(|before| before.rebuilt.as_ref()));
@@ -44,5 +45,17 @@ pub(super) fn add(
     // The lab has its event log for this.
     if !scene.detail.is_full {
         scene.annotations = annotations::all(scene, session, view, group.as_ref());
+    }
+}
+
+fn mark_uncommitted(scene: &mut Scene, group: &ConsensusView) {
+    for card in &mut scene.cards {
+        let Some(server) = group.servers.iter().find(|server| server.id == card.id) else { continue };
+        for (file, version) in uncommitted_versions(group, server) {
+            if let Some(chip) = card.chips.iter_mut().find(|chip| chip.file == file && chip.versions == [version.0]) {
+                chip.kind = "pending";
+                chip.remark = Some("pending".to_owned());
+            }
+        }
     }
 }

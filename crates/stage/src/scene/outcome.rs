@@ -72,6 +72,10 @@ impl Outcome {
         let (status, tone) = match pending_loss {
             Some(word) => (format!("ok, but {word}"), "doomed"),
             None if anomaly == Some(Anomaly::Stale) && is_destroyed(last, view) => ("file is lost".to_owned(), "bad"),
+            // It missed no acknowledged write, but an earlier read had returned a newer value.
+            None if anomaly == Some(Anomaly::Stale) && session.missed_by(last.id).is_none() => {
+                ("back in time".to_owned(), "bad")
+            }
             None => status(last, anomaly),
         };
         let version = if let OutcomeView::Ok { version, .. } = last.outcome { version } else { None };

@@ -289,7 +289,7 @@ fn a_read_that_goes_back_is_stale_although_it_misses_no_acknowledged_write() {
         session.advance(session.start() + Span::from_millis(milliseconds));
         story(&session).clients[0].outcome.clone().unwrap().status
     });
-    assert_eq!(statuses, ["writing", "read ok", "stale read"]);
+    assert_eq!(statuses, ["writing", "read ok", "back in time"]);
 }
 
 #[test]

@@ -207,3 +207,19 @@ fn a_queued_update_is_drawn_next_to_its_primary() {
         assert_eq!(story(&at(slug, 300)).waiting, None);
     }
 }
+
+#[test]
+fn servers_keep_their_places_at_a_failover() {
+    for servers in [3, 5] {
+        let text = format!("version = 2\ncluster.servers = {servers}\nat = [{{ time = '10 ms', crash = 'S1' }}]");
+        let mut session = Session::new(&Scenario::parse("t", &text).unwrap().into(), 1);
+        let before = story(&session);
+        session.advance(session.start() + Span::from_millis(900));
+        let after = story(&session);
+        assert_ne!(before.hub, after.hub);
+        for stage in [(374.0, 230.0), (800.0, 450.0)] {
+            let places = |scene: &Scene| Layout::new(&Input::of(scene, stage, &Adjustments::default())).nodes;
+            assert_eq!(places(&before), places(&after));
+        }
+    }
+}

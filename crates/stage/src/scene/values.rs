@@ -2,10 +2,12 @@
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{Content, FileId, ServerId, Time};
+use replicarium_engine::world::View;
 use replicarium_scenario::StagePart;
 use replicarium_session::Session;
 
 use crate::contents::{one_line, short_text};
+use crate::excerpt::{Excerpt, recent_contents};
 use crate::words::seconds;
 
 /// Only so much of a text is kept, from its end, where writes usually differ.
@@ -18,6 +20,8 @@ pub struct Value {
     pub version: Version,
     /// Its lines, separated by commas. None unless it is a text.
     pub text: Option<String>,
+    /// The same text, for a chip that may have to cut it.
+    pub excerpt: Option<Excerpt>,
     /// Whether the end of the text matters most, as in a list that grows.
     pub is_list: bool,
     pub timestamp: Option<String>,
@@ -31,6 +35,7 @@ impl Value {
     /// None if the scenario shows nothing of it besides its version.
     pub(super) fn of(
         session: &Session,
+        view: &View,
         server: ServerId,
         file: FileId,
         version: Version,
@@ -44,7 +49,10 @@ impl Value {
             || version.0 == 1 && session.scenario().files.iter().any(|(name, ..)| name == session.file_name(file));
         let timestamp = timestamp.flatten();
         let timestamp = timestamp.map(|at| if is_initial() { "start".to_owned() } else { since_start(session, at) });
-        (text.is_some() || timestamp.is_some()).then_some(Self { version, text, is_list, timestamp })
+        let excerpt = content.filter(|_| text.is_some() && !is_list);
+        let excerpt = excerpt.and_then(|content| Excerpt::of(content, &recent_contents(file, session, view)));
+        let excerpt = excerpt.or_else(|| text.clone().map(Excerpt::whole));
+        (text.is_some() || timestamp.is_some()).then_some(Self { version, text, excerpt, is_list, timestamp })
     }
 }
 

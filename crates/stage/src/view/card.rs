@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::controls::ServerButton;
 use super::placed::data_box;
 use super::values;
+use crate::excerpt::Excerpt;
 use crate::hue::hue_index;
 use crate::layout::{Edge, Node, Side, Style, number};
 use crate::logs::Votes;
@@ -22,6 +23,8 @@ const MINI_WIDTH: f64 = 30.0;
 const NAMED_WIDTH: f64 = 60.0;
 /// The width per copy that a line needs to show their texts too.
 const VALUE_WIDTH: f64 = 90.0;
+/// The width that a small card needs for its name, a badge and a button.
+const BADGE_CARD_WIDTH: f64 = 132.0;
 /// The number of recent updates that a box's lag bar covers.
 const BAR_UPDATES: u64 = 64;
 
@@ -30,7 +33,7 @@ const BAR_UPDATES: u64 = 64;
 pub(super) struct Member {
     /// Its role or its vote.
     pub(super) state: String,
-    /// The votes that it has and needs, while it asks for them.
+    /// Its votes, while it asks for them.
     pub(super) votes: Option<Votes>,
     pub(super) time_out: Option<Callback<ServerId>>,
     pub(super) button_side: Side,
@@ -64,6 +67,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         Style::Cell => ("cell", 0.0),
     };
     let is_narrow = node.rect.width < if member.is_some() { 48.0 } else { narrowest };
+    let is_role_in_note = member.is_none() && is_role_in_note(props, is_narrow);
     let class = classes!(
         "server",
         size,
@@ -81,13 +85,14 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         (node.style == Style::Box && node.rect.height < 40.0).then_some("low"),
         (card.status != ServerStatus::Up).then_some("down"),
         card.is_leader.then_some("leader"),
+        status_class(card),
+        is_role_in_note.then_some("role-in-note"),
         (node.style == Style::Cell && card.role.is_empty() && card.more == 0).then_some("unused"),
         (card.lag > 0 || !card.notes.is_empty()).then_some("lagging"),
         is_next.then_some("next"),
         props.emphasis,
     );
-    let is_role_hidden = node.style == Style::Line && is_narrow && card.is_notable;
-    let notes = is_role_hidden.then_some(card.role).into_iter().chain(card.notes.iter().map(String::as_str));
+    let notes = is_role_in_note.then_some(card.role).into_iter().chain(card.notes.iter().map(String::as_str));
     let notes = notes.collect::<Vec<_>>();
     let type_size = if matches!(node.style, Style::Roomy(_)) && !is_narrow && member.is_none() { 13.0 } else { 11.0 };
     let note_width = if member.is_some() { node.rect.width * 1.9 } else { node.rect.width - 6.0 };
@@ -114,6 +119,32 @@ pub(super) fn ServerCard(props: &Props) -> Html {
             }
         </div>
     }
+}
+
+/// The class of `symbols.css`.
+fn status_class(card: &Card) -> Option<&'static str> {
+    match card.status {
+        ServerStatus::Up => card.is_leader.then_some("is-primary"),
+        ServerStatus::Paused => Some("is-paused"),
+        ServerStatus::Crashed => Some("is-crashed"),
+        ServerStatus::Killed => Some("is-killed"),
+    }
+}
+
+/// Whether a role or a status that matters has no room beside the server's name.
+fn is_role_in_note(Props { card, node, button, .. }: &Props, is_narrow: bool) -> bool {
+    let is_down = card.status != ServerStatus::Up;
+    match node.style {
+        Style::Line | Style::Flat => is_narrow && (is_down || card.is_notable),
+        Style::Tight(_) => {
+            is_narrow && button.is_some() && (is_down || card.is_leader && node.rect.width < BADGE_CARD_WIDTH)
+        }
+        _ => false,
+    }
+}
+
+fn role_class(card: &Card) -> Classes {
+    classes!("role", card.is_leader.then_some("board-badge"))
 }
 
 /// As many whole notes as fit, and at least one. The tooltip and screen readers have them all.
@@ -156,8 +187,8 @@ fn circle(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html
                 <circle cx="50" cy="50" r="47" pathLength="1" transform="rotate(-90 50 50)" />
             </svg>
             { name(&props.card) }
-            <span class={classes!("role", votes.map(|_| "asking"))}>{ state.clone() }</span>
-            if let Some(Votes { granted, needed }) = votes { <span class="role">{ format!("{granted} of {needed}") }</span> }
+            <span class={classes!(role_class(&props.card), votes.map(|_| "asking"))}>{ state.clone() }</span>
+            if let Some(Votes { granted, voters }) = votes { <span class="role">{ format!("{granted} of {voters}") }</span> }
             if (props.node.style.is_roomy() || props.card.notes.is_empty()) && let Some(held) = held {
                 { chip(props, held, Some(0.0)) }
             }
@@ -224,7 +255,7 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
     html! {
         <>
             <div class="heading">
-                { name(card) }<span class="role">{ card.role }</span>
+                { name(card) }<span class={role_class(card)}>{ card.role }</span>
                 if rows == 0 && room > MINI_WIDTH * 0.8 { { minis(props, small, room) } }
                 if rows > 0 && small.is_empty() && card.more > 0 && !names_others {
                     <span class="more" title="Copies of other files">{ format!("+{}", card.more) }</span>
@@ -320,7 +351,7 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
             }
         }
     });
-    let text = chip.values.last().and_then(|value| value.text.clone());
+    let text = chip.values.last().and_then(|value| value.excerpt.as_ref());
     let is_one_of_several = card.chips.len() + card.more > 1 && chip.picture.is_none() && member.is_none();
     let inside = match (width, &chip.on_disk) {
         // Several files are told apart by their names, unless one has a warning to show.
@@ -339,8 +370,9 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
                 Some(width) if width < VALUE_WIDTH * 1.3 => stem(&chip.name),
                 _ => &chip.name,
             };
-            let name = name.to_owned();
-            let name = if member.is_some() || card.chips.len() + card.more == 1 { text.unwrap_or(name) } else { name };
+            let text = text.filter(|_| member.is_some() || card.chips.len() + card.more == 1);
+            let version = if text.is_some() { String::new() } else { version };
+            let name = text.map_or_else(|| Html::from(name.to_owned()), Excerpt::draw);
             html! { <><span class="name" dir="auto">{ name }</span><i>{ chip.word().to_owned() }</i><b>{ version }</b></> }
         }
     };

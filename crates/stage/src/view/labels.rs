@@ -8,11 +8,12 @@ use replicarium_engine::sim::{FileId, NodeId, ServerId};
 use replicarium_engine::world::{MessageKind, MessageView, OperationKind, View};
 
 use crate::contents::LABEL_CHARACTERS;
+use crate::excerpt::Excerpt;
 use crate::geometry::{Rect, Route};
 use crate::layout::Layout;
 use crate::painter::{Extent, Surface};
 use crate::scene::{Scene, Topology};
-use crate::words::{short_name, shortened, text_width};
+use crate::words::{short_name, text_width};
 
 /// A layout, with what the labels of messages need to know.
 pub struct Labelled<'a> {
@@ -29,7 +30,7 @@ impl<'a> Labelled<'a> {
     }
 
     /// The short text that an update or the reply to a read carries.
-    fn text(&self, message: &MessageView) -> Option<&str> {
+    fn text(&self, message: &MessageView) -> Option<&Excerpt> {
         match (message.kind, message.from) {
             // The value of a CRDT stays on its server.
             (MessageKind::Update, NodeId::Server(server)) if self.scene.protocol.data_type().is_none() => {
@@ -51,10 +52,10 @@ impl<'a> Labelled<'a> {
     }
 
     /// The text of a server's copy, if that has this version.
-    fn text_on(&self, server: ServerId, file: FileId, version: &str) -> Option<&str> {
+    fn text_on(&self, server: ServerId, file: FileId, version: &str) -> Option<&Excerpt> {
         let card = self.scene.cards.iter().find(|card| card.id == server)?;
         let mut values = card.chips.iter().filter(|chip| chip.file == file).flat_map(|chip| &chip.values);
-        values.find(|value| value.version.to_string() == version)?.text.as_deref()
+        values.find(|value| value.version.to_string() == version)?.excerpt.as_ref()
     }
 }
 
@@ -101,13 +102,12 @@ impl Surface for Labelled<'_> {
         let is_between_servers = matches!((message.from, message.to), (NodeId::Server(_), NodeId::Server(_)));
         let topology = self.scene.topology;
         let has_data = !version.is_empty();
-        let payload = self.scene.payloads.iter().find(|(id, _)| *id == message.id).map(|(_, text)| text);
         // An edit has no quotes, and is short enough for any link.
-        if let Some(text) = payload.filter(|text| !is_short || !text.starts_with('“')) {
-            return text.clone().into();
+        if let Some(text) = self.contents(message).filter(|text| !is_short || !text.starts_with('“')) {
+            return text.to_owned().into();
         }
         if !is_short && let Some(text) = self.text(message) {
-            return format!("“{}”", shortened(text, LABEL_CHARACTERS)).into();
+            return format!("“{}”", text.within(LABEL_CHARACTERS)).into();
         }
         match message.kind {
             MessageKind::Request if is_between_servers && protocol.waits_for_quorums() => "read".into(),
@@ -131,6 +131,10 @@ impl Surface for Labelled<'_> {
             MessageKind::FullCopy if version.is_empty() => "all files".into(),
             _ => version.into(),
         }
+    }
+
+    fn contents(&self, message: &MessageView) -> Option<&str> {
+        self.scene.payloads.iter().find(|(id, _)| *id == message.id).map(|(_, text)| text.as_str())
     }
 
     fn symbol_size(&self) -> f64 {

@@ -5,7 +5,6 @@ mod brackets;
 mod card;
 mod controls;
 pub mod diagrams;
-mod hover;
 mod labels;
 mod outcomes;
 mod panels;
@@ -26,7 +25,6 @@ use yew::prelude::*;
 pub use self::card::Thumbnail;
 use self::card::{Member, ServerCard};
 pub use self::controls::{Controls, Part, ServerButton};
-use self::hover::Hover;
 pub use self::labels::Labelled;
 use self::placed::{data_box, place_all, place_all_at_once, set};
 use crate::export::{self, Drawing, Surroundings};
@@ -41,7 +39,12 @@ pub use crate::words::text_width;
 
 /// The style sheets of the stage.
 pub const STYLES: [&str; 3] = [
-    concat!(include_str!("stage.css"), include_str!("values.css"), include_str!("panels.css")),
+    concat!(
+        include_str!("symbols.css"),
+        include_str!("stage.css"),
+        include_str!("values.css"),
+        include_str!("panels.css")
+    ),
     include_str!("quorums.css"),
     crate::logs::STYLES,
 ];
@@ -64,7 +67,6 @@ pub struct Stage {
     /// The boxes of the results and notes that were drawn last.
     notes: RefCell<Vec<Rect>>,
     painter: Painter,
-    hover: Hover,
 }
 
 impl Stage {
@@ -79,12 +81,7 @@ impl Stage {
 
     /// Lays the scene out, if it needs another layout than before.
     pub fn prepare(&mut self, scene: &Scene, adjustments: &Adjustments) {
-        let mut input = Input::of(scene, self.size, adjustments);
-        if self.hover.is_on_button()
-            && let Some((earlier, _)) = self.layout.as_ref()
-        {
-            input = input.with_hub_of(earlier);
-        }
+        let input = Input::of(scene, self.size, adjustments);
         if self.size.0.min(self.size.1) < 1.0 {
             self.layout = None;
         } else if self.layout.as_ref().is_none_or(|(known, _)| *known != input) {
@@ -145,9 +142,8 @@ impl Stage {
                 </div>
             }
         });
-        let hover = controls.button.map(|_| self.hover.listener());
         html! {
-            <div class="stage" data-testid="stage" ref={self.room.clone()} onpointerover={hover.clone()} onpointerout={hover}>
+            <div class="stage" data-testid="stage" ref={self.room.clone()}>
                 { drawing }
             </div>
         }
@@ -157,7 +153,6 @@ impl Stage {
     pub fn rendered(&mut self, scene: &Scene, resized: &Callback<()>) {
         let Some(room) = self.element() else { return };
         if self.watched.as_ref().is_none_or(|watched| !watched.is(&room)) {
-            self.hover.left = resized.clone();
             let resized = resized.clone();
             // Not at once: a change of the layout inside the observer's callback would be reported as a loop.
             let later = move || {
@@ -191,6 +186,9 @@ impl Stage {
         let distance = |message: &'a MessageView| {
             if message.lost.is_some() {
                 return None;
+            }
+            if self.painter.chip_at(click) == Some(message.id) {
+                return Some((0.0, message));
             }
             let route = layout.route(message.from, message.to)?;
             // With reduced motion it rests on its link.

@@ -3,6 +3,7 @@
 use yew::prelude::*;
 
 use super::placed::data_box;
+use crate::excerpt::Excerpt;
 use crate::layout::{Callout, Subject};
 use crate::scene::Scene;
 
@@ -20,7 +21,7 @@ pub(super) fn draw(scene: &Scene, callouts: &[Callout]) -> Html {
         Some(html! {
             <div key={client.id.0} class={classes!("told", outcome.tone, loss, subject, callout.is_large.then_some("large"))}
                 data-testid={format!("told-{}", client.id)} data-box={data_box(callout.rect)}>
-                <b dir="auto">{ outcome.subject.clone() }</b>
+                <b dir="auto">{ Excerpt::of_label(&outcome.subject).draw() }</b>
                 <span>{ outcome.status.clone() }</span>
                 if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }
             </div>

@@ -2,6 +2,7 @@
 
 use yew::prelude::*;
 
+use crate::excerpt::Excerpt;
 use crate::layout::number;
 use crate::scene::{Chip, Value};
 
@@ -14,7 +15,7 @@ const SHORT_TEXT: f64 = 9.0 * LETTER;
 pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool) -> Html {
     let shown = &chip.values[chip.values.len().saturating_sub(2)..];
     let word = if shown.len() == 1 { chip.word() } else { chip.anomaly.as_deref().unwrap_or_default() };
-    let line = |(index, Value { version, text, is_list, timestamp }): (usize, &Value)| {
+    let line = |(index, Value { version, text, excerpt, is_list, timestamp }): (usize, &Value)| {
         let room = width - 44.0 - if timestamp.is_some() { 54.0 } else { 0.0 };
         let text = text.as_deref().unwrap_or(&chip.name);
         let length = number(text.chars().count()) * LETTER;
@@ -28,6 +29,11 @@ pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool) -> Html {
         let hidden = Some(chip.values.len() - shown.len()).filter(|hidden| *hidden > 0);
         let word = hidden.map_or_else(|| word.to_owned(), |hidden| format!("{word} +{hidden}").trim_start().to_owned());
         let is_captioned = shown.len() == 1 && !is_long && text != chip.name;
+        let text: Html = match excerpt.as_ref().filter(|_| !is_list) {
+            Some(excerpt) if is_long => excerpt.within(letters_in(room * 1.7)).into(),
+            Some(excerpt) => excerpt.draw(),
+            None => text.into(),
+        };
         html! {
             <div class={classes!("value", is_dense.then_some("dense"), is_cramped.then_some("cramped"), is_long.then_some("long"))}>
                 <span class="text" dir="auto">
@@ -42,18 +48,23 @@ pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool) -> Html {
     html! { <div class="values">{ for shown.iter().enumerate().map(line) }</div> }
 }
 
-fn captioned(caption: &str, word: String, text: String) -> Html {
+fn letters_in(width: f64) -> usize {
+    (3..100).rfind(|count| number(*count) * LETTER <= width).unwrap_or(3)
+}
+
+fn captioned(caption: &str, word: String, text: Html) -> Html {
     html! { <><small><span>{ caption.to_owned() }</span><i>{ word }</i></small><span class="below">{ text }</span></> }
 }
 
 /// The inside of a chip whose copy is only in memory, with what the disk holds beside it.
 pub(super) fn draw_apart(chip: &Chip, on_disk: &Value) -> Html {
-    let half = |place: &'static str, version: u64, text: Option<&String>| {
+    let half = |place: &'static str, version: u64, text: Option<&Excerpt>| {
+        let text = text.map_or_else(|| Html::from(chip.name.clone()), Excerpt::draw);
         let caption = if version == 0 { place.to_owned() } else { format!("{place} v{version}") };
-        html! { <div class={classes!("value", place)}><span class="text" dir="auto">{ captioned(&caption, String::new(), text.unwrap_or(&chip.name).clone()) }</span></div> }
+        html! { <div class={classes!("value", place)}><span class="text" dir="auto">{ captioned(&caption, String::new(), text) }</span></div> }
     };
-    let text = chip.values.last().and_then(|value| value.text.as_ref());
-    html! { <>{ half("memory", chip.versions.last().copied().unwrap_or(0), text) }{ half("disk", on_disk.version.0, on_disk.text.as_ref()) }</> }
+    let text = chip.values.last().and_then(|value| value.excerpt.as_ref());
+    html! { <>{ half("memory", chip.versions.last().copied().unwrap_or(0), text) }{ half("disk", on_disk.version.0, on_disk.excerpt.as_ref()) }</> }
 }
 
 /// As much of a text's end as fits a width.

@@ -16,8 +16,8 @@ use super::beat::{Beat, Topic, Update};
 use super::catch_ups::CatchUps;
 use super::commands::takeover_time;
 use super::elections::Elections;
-use super::own_writes::OwnWrites;
 use super::quorum_tracker::QuorumTracker;
+use super::write_names::WriteNames;
 
 /// A summary follows this long after the last beat. It is longer than a failure detector's usual timeout, so that it
 /// doesn't interrupt a failover.
@@ -90,7 +90,7 @@ pub(crate) struct Narrator {
     tracker: Option<QuorumTracker>,
     /// When the visitor ended the script.
     takeover: Option<Time>,
-    own_writes: OwnWrites,
+    write_names: WriteNames,
     /// A variation follows a story, whose reader knows the writes by their values.
     variation: Option<usize>,
 }
@@ -122,7 +122,7 @@ impl Narrator {
             tracker: session.description().has(Property::AnyMemberServes).then(QuorumTracker::default),
             takeover: None,
             variation: session.scenario().variation,
-            own_writes: OwnWrites::default(),
+            write_names: WriteNames::default(),
         };
         narrator.read(session);
         narrator
@@ -222,22 +222,16 @@ impl Narrator {
         self.focus.is_none_or(|focus| !focus.excludes(&event.kind))
     }
 
-    /// A caption of the current beat, in which the writes of a visitor who has taken over are named by their texts.
+    /// A caption of the current beat, in which writes are named by their texts.
     pub(crate) fn with_texts(&self, caption: Caption, session: &Session) -> Caption {
         let is_of_update = matches!(self.beat, Beat::Update { .. } | Beat::Ack { .. } | Beat::Confirmed { .. });
         let followed = if is_of_update { self.followed.as_ref().map(|followed| followed.operation) } else { None };
-        if self.takeover.is_some() || self.variation.is_some() {
-            self.own_writes.name(caption, &self.beat, followed, session)
-        } else {
-            caption
-        }
+        self.write_names.name(caption, &self.beat, followed, session)
     }
 
-    /// Puts the texts that the visitor wrote into any sentence about the run.
+    /// Puts the texts of the writes into any sentence about the run.
     pub(crate) fn text_with_texts(&self, text: &str, session: &Session) -> String {
-        let caption = Caption::plain(Topic::Other, text);
-        if self.takeover.is_some() { self.own_writes.name(caption, &Beat::Summary, None, session) } else { caption }
-            .text()
+        self.write_names.name(Caption::plain(Topic::Other, text), &Beat::Summary, None, session).text()
     }
 
     fn report(&mut self, beat: Beat, at: Time) {

@@ -26,7 +26,7 @@ impl Narrator {
         };
         let known = self.operations.iter_mut().find(|one| one.id == operation);
         let is_own = self.variation.is_some() || known.as_ref().is_some_and(|one| one.origin == Origin::Visitor);
-        self.own_writes.add(file, version, operation, is_own);
+        self.write_names.add(file, version, operation, is_own);
         if let Some(known) = known {
             // The card of a peer shows only what is on its disk.
             known.has_arrived |= self.tracker.is_none() || matches!(event.kind, EventKind::UpdateOnDisk { .. });

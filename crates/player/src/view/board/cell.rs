@@ -66,7 +66,7 @@ fn face(props: &Props, cell: &Cell) -> Face {
             let content = match (text.clone(), label.clone()) {
                 (Some(text), _) => html! { <b dir="auto" translate="no">{ text }</b> },
                 (None, Some(label)) => html! { <b>{ label }</b> },
-                (None, None) => preview(content),
+                (None, None) => preview(content, &row.recent),
             };
             let remark = remark(props, cell, &[label.as_deref().filter(|_| text.is_some()), flaw.map(flaw_label)]);
             Face::of(row, if flaw.is_some() { "is-flawed" } else { "is-fresh" }, Some(content), remark)
@@ -122,7 +122,7 @@ pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .
         Some(kept) => Face::of(
             row,
             if *is_being_backed_up { "is-coming" } else { "is-fresh" },
-            Some(preview(kept)),
+            Some(preview(kept, &row.recent)),
             backup_remark(row, backup.is_some()),
         ),
     };

@@ -35,6 +35,7 @@ pub(super) fn draw(table: &Table) -> Html {
             transfer.is_doomed.then_some("is-doomed"),
             is_leftward.then_some("is-leftward")
         );
+        let recent = transfer.file.map(|file| table.board.recent(file)).unwrap_or_default();
         let arrow = if transfer.is_doomed {
             "✗"
         } else if is_leftward {
@@ -42,7 +43,7 @@ pub(super) fn draw(table: &Table) -> Html {
         } else {
             "→"
         };
-        html! { <div {class}>if has_label { { chip(payload) }<small class="board-arrow">{ arrow }</small> } else { { mark(payload) } }</div> }
+        html! { <div {class}>if has_label { { chip(payload, recent) }<small class="board-arrow">{ arrow }</small> } else { { mark(payload) } }</div> }
     };
     html! { <div class="board-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div> }
 }

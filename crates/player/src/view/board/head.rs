@@ -30,7 +30,9 @@ pub(super) fn column_class(table: &Table, column: &Column) -> Option<&'static st
     match column.state {
         _ if is_tried(table, column) => Some("is-tried"),
         ServerState::Killed => Some("is-killed"),
-        ServerState::Crashed | ServerState::Paused | ServerState::CutOff => Some("is-away"),
+        ServerState::Crashed => Some("is-crashed"),
+        ServerState::Paused => Some("is-paused"),
+        ServerState::CutOff => Some("is-away"),
         ServerState::Running => table.board.is_primary(column.id).then_some("is-primary"),
     }
 }

@@ -6,6 +6,7 @@ use replicarium_engine::text::listed;
 use yew::prelude::*;
 
 use super::contents::{chip, hue};
+use crate::board::Board;
 use crate::board::acks::{AckPanel, Slot, Update};
 use crate::board::failover::Phase;
 use crate::board::trial::{ShownTrials, Trial};
@@ -18,7 +19,7 @@ const PASSED_LIMIT: usize = 3;
 
 pub(super) fn above(server: ServerId, table: &Table) -> Html {
     let panel = table.acks.iter().find(|panel| panel.server == server);
-    let note = panel.map(|panel| acks(panel, &table.board.names)).or_else(|| failover(server, table));
+    let note = panel.map(|panel| acks(panel, &table.board)).or_else(|| failover(server, table));
     html! { <div key={server.0}>{ note }</div> }
 }
 
@@ -36,9 +37,10 @@ fn failover(server: ServerId, Table { board, .. }: &Table) -> Option<Html> {
     })
 }
 
-fn acks(AckPanel { answered, current, next, queued, .. }: &AckPanel, names: &Names) -> Html {
+fn acks(AckPanel { answered, current, next, queued, .. }: &AckPanel, board: &Board) -> Html {
+    let names = &board.names;
     let line = |class: &'static str, update: &Update, state: Html| {
-        html! { <div key={class} class={classes!(class, hue(update.file))} data-testid={class}>{ chip(&update.payload) }{ state }</div> }
+        html! { <div key={class} class={classes!(class, hue(update.file))} data-testid={class}>{ chip(&update.payload, board.recent(update.file)) }{ state }</div> }
     };
     let waits = if *queued > 1 { format!("+{} wait", queued - 1) } else { "waits".to_owned() };
     let lines = [

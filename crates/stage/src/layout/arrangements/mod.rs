@@ -13,6 +13,9 @@ const WIDEST: f64 = 1_120.0;
 /// Neighbours in a row or column are no further apart than this.
 const GAP_LIMIT: f64 = 190.0;
 
+/// The least width for each server in a row of zones.
+const NARROWEST_IN_ROW: f64 = 88.0;
+
 /// The sizes that go with a style. The style sheet has the same heights.
 #[derive(Clone, Copy)]
 pub(super) struct Metrics {
@@ -148,17 +151,18 @@ pub(super) fn all(input: &Input, bounds: Rect, metrics: Metrics) -> Vec<Arrangem
     match input.topology {
         _ if count == 0 => {}
         _ if count == 1 => all.extend([beside_client(builder()), below_client(builder())]),
+        Topology::Fan if has_zones_in_row(input, bounds) => all.push(zones_in_row(builder())),
         Topology::Fan => {
-            let primary = input.servers.iter().position(|server| Some(server.id) == input.hub).unwrap_or(0);
+            let first = (0..count).min_by_key(|index| input.servers[*index].id).unwrap_or(0);
             for fan in [fan_right, fan_down, fan_narrow] {
-                // Up to three servers stay in their places after a failover, if each could lead from there.
+                // It is best if each server has long links when it leads.
                 if count <= 3 {
                     let mut stable = fan(builder(), 0);
                     (1..count).for_each(|server| stable.link_clients(server));
                     stable.arrangement.spare_link = (count == 3).then_some((1, 2));
                     all.push(stable.weighted(1.5));
                 }
-                all.push(fan(builder(), primary).weighted(1.0));
+                all.push(fan(builder(), first).weighted(1.0));
             }
         }
         Topology::Line => {
@@ -176,6 +180,33 @@ pub(super) fn all(input: &Input, bounds: Rect, metrics: Metrics) -> Vec<Arrangem
         }
     }
     all
+}
+
+/// A fan of more than three servers would split the zone of its hub.
+fn has_zones_in_row(input: &Input, bounds: Rect) -> bool {
+    let count = input.servers.len();
+    !input.is_lab && !input.zones.is_empty() && count > 3 && bounds.width / number(count) >= NARROWEST_IN_ROW
+}
+
+/// The servers side by side as in the table, with the clients above them and room for their links below.
+fn zones_in_row(mut builder: Builder<'_>) -> Arrangement {
+    let area = builder.area;
+    let count = builder.input.servers.len();
+    let all: Vec<usize> = (0..count).collect();
+    let room = area.width / number(count) * 0.92;
+    let width = builder.metrics.width(room);
+    let width = if builder.metrics.style.is_roomy() { width } else { width.min(room) };
+    let height = builder.tallest(&all, 2);
+    let client = builder.metrics.client.1;
+    let headroom = builder.input.headroom();
+    let free = (area.height - client - headroom - height).clamp(40.0, 220.0);
+    let top = area.centre().y - (client + headroom + height + free) / 2.0;
+    let y = top + client + headroom + free * 0.55 + height / 2.0;
+    for server in all {
+        builder.put(server, Point { x: slot(server, count, width, builder.across()), y }, (width, height));
+    }
+    builder.put_clients(Point { x: area.centre().x, y: top + client / 2.0 }, false);
+    builder.weighted(1.0)
 }
 
 fn others(builder: &Builder<'_>, hub: usize) -> Vec<usize> {

@@ -1,10 +1,16 @@
 //! The panels beside the cluster, one for each backup and for each mechanism that the scenario lists under `show`.
 
 mod backups;
+mod durability;
+mod faults;
 mod hash_ring;
+mod settings;
 #[cfg(test)]
 mod tests;
 mod vectors;
+
+use std::mem::discriminant;
+use std::rc::Rc;
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, ServerId, Span};
@@ -13,12 +19,20 @@ use replicarium_scenario::StagePart;
 use replicarium_session::Session;
 
 pub use self::backups::Backup;
+use self::durability::CHART_SIZE;
+pub use self::durability::Durability;
+pub use self::faults::Faults;
+pub(crate) use self::faults::{Fault, FaultKind};
 pub use self::hash_ring::{HashRing, Holding, RingFile};
+pub use self::settings::Settings;
 pub use self::vectors::{Tally, Vectors};
 use crate::words::short_name;
 
 /// The number of recent operations whose latency is shown.
 pub(crate) const LATENCIES_LIMIT: usize = 10;
+
+/// The height of a row of the timeline, and of a setting.
+pub(crate) const ROW_HEIGHT: f64 = 16.0;
 
 /// A panel.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,6 +51,14 @@ pub enum Panel {
     Backup(Backup),
     /// The version vectors of one file.
     Vectors(Vectors),
+    /// The timeline of faults.
+    Faults(Box<Faults>),
+    /// The disks of the durability model.
+    Durability(Durability),
+    /// The chart of nines, as SVG.
+    Chart(Rc<str>),
+    /// The scenario's settings.
+    Settings(Settings),
 }
 
 /// How long a client waited for an operation, or has been waiting.
@@ -106,6 +128,18 @@ impl Panel {
             }
             StagePart::InSyncSet if has_roles => Some(Self::InSync(in_sync(session, view))),
             StagePart::VersionVectors => Vectors::of(session, view).map(Self::Vectors),
+            StagePart::Faults => {
+                let before =
+                    before.iter().find_map(|one| if let Self::Faults(own) = one { Some(&**own) } else { None });
+                Some(Self::Faults(Box::new(Faults::of(session, view, before))))
+            }
+            StagePart::Durability => {
+                Durability::of(session, view, before.iter().find_map(Self::durability)).map(Self::Durability)
+            }
+            StagePart::Settings => {
+                let before = before.iter().find_map(|one| if let Self::Settings(own) = one { Some(own) } else { None });
+                Settings::of(session, before).map(Self::Settings)
+            }
             _ => None,
         };
         let backups = session.backups().into_iter().map(|backup| Self::Backup(Backup::of(session, &backup)));
@@ -117,7 +151,25 @@ impl Panel {
                 Vectors::of(session, view).filter(|vectors| were_shown || vectors.has_conflict()).map(Self::Vectors),
             );
         }
+        let chart = all.iter().find_map(Self::durability).map(|own| Self::Chart(Rc::clone(&own.chart)));
+        all.extend(chart);
+        // A panel that a failover empties stays, so that the servers keep their places.
+        all.retain(|panel| !panel.is_empty() || before.iter().any(|shown| discriminant(shown) == discriminant(panel)));
         all
+    }
+
+    fn durability(&self) -> Option<&Durability> {
+        if let Self::Durability(own) = self { Some(own) } else { None }
+    }
+
+    fn is_empty(&self) -> bool {
+        match self {
+            Self::Leases(all) => all.is_empty(),
+            Self::Window(window) => window.is_none(),
+            Self::Faults(faults) => faults.periods.is_empty() && faults.exposures.is_empty(),
+            Self::Settings(settings) => settings.lines.is_empty(),
+            _ => false,
+        }
     }
 
     /// Its width and height before it is scaled.
@@ -129,6 +181,10 @@ impl Panel {
                 (300.0, vectors.rows.iter().fold(30.0, |height, _| height + vectors.row_height()))
             }
             Self::Latencies(_) => (290.0, 100.0),
+            Self::Faults(faults) => (380.0, (0..faults.rows()).fold(37.0, |height, _| height + ROW_HEIGHT)),
+            Self::Settings(settings) => (350.0, settings.lines.iter().fold(27.0, |height, _| height + ROW_HEIGHT)),
+            Self::Durability(_) => (330.0, 94.0),
+            Self::Chart(_) => (CHART_SIZE.0.into(), CHART_SIZE.1.into()),
             Self::Window(_) => (290.0, 92.0),
             Self::Leases(_) | Self::InSync(_) | Self::Backup(_) => (290.0, 72.0),
         }

@@ -160,3 +160,69 @@ fn a_backup_shows_its_own_version_and_an_empty_one_says_so() {
     assert_eq!(staging.files[0].1, "projects.db v1: Projects as of 17:20");
     assert_eq!((dump.summary.as_str(), dump.files.len()), ("Nothing to restore", 0));
 }
+
+fn faults_at_end(acks: &str, kill: &str) -> Faults {
+    let mut session = run(&format!(
+        "network = {{ within_zone = '20 ms', between_zones = '20 ms', outside_zones = '10 ms' }}
+        disk.sync_time = '3 ms'
+        protocol.acks = '{acks}'
+        at = [{{ time = '100 ms', write = {{ file = 'a', text = 'one' }} }},
+            {{ time = '100 ms', write = {{ file = 'a', text = 'two' }} }}, {{ time = '{kill}', kill = 'S1' }}]"
+    ));
+    let mut faults = Faults::default();
+    for _ in 0..100 {
+        session.advance(session.now() + Span::from_millis(15));
+        faults = Faults::of(&session, &session.view(), Some(&faults));
+    }
+    assert_eq!(faults, Faults::of(&session, &session.view(), None));
+    session.seek(session.start());
+    assert_eq!(Faults::of(&session, &session.view(), Some(&faults)).periods, []);
+    faults
+}
+
+#[test]
+fn only_a_kill_in_a_dangerous_period_loses_a_write() {
+    let losses = |faults: Faults| faults.exposures.iter().map(|one| one.is_lost).collect::<Vec<_>>();
+    assert_eq!(losses(faults_at_end("none", "140 ms")), [false, true]);
+    assert_eq!(losses(faults_at_end("none", "500 ms")), [false, false]);
+    assert_eq!(faults_at_end("all", "500 ms").exposures, []);
+}
+
+#[test]
+fn the_timeline_agrees_with_the_cluster_throughout_a_storm() {
+    let mut session = at("stormy-weather", 0);
+    let mut faults = Faults::default();
+    for _ in 0..110 {
+        session.advance(session.now() + Span::from_millis(200));
+        let view = session.view();
+        faults = Faults::of(&session, &view, Some(&faults));
+        let open = || faults.periods.iter().filter(|fault| fault.end.is_none());
+        for server in &view.servers {
+            assert_eq!(open().any(|fault| fault.server == Some(server.id)), server.status != ServerStatus::Up);
+        }
+        assert_eq!(open().any(|fault| fault.kind == FaultKind::Cut), view.links.iter().any(|link| link.cut));
+        let is_flaky = view.links.iter().any(|link| link.quality != replicarium_engine::sim::LinkQuality::default());
+        // The view lacks the flaky links of clients.
+        assert!(!is_flaky || open().any(|fault| fault.kind == FaultKind::BadLink));
+    }
+    assert!(faults.periods.iter().all(|fault| fault.end.is_some()));
+}
+
+#[test]
+fn correlated_failures_count_once_the_planned_outage_has_happened() {
+    let mut session =
+        run("durability = { disks = 1000, failure_rate = '1.36 %', repair = '1 day', burst = '1 % once a year' }
+        at = [{ time = '100 ms', kill = ['S1', 'S2', 'S3'] }]");
+    let before = Durability::of(&session, &session.view(), None).unwrap();
+    assert!(before.nines.starts_with("10.") && !before.chart.contains("correlated"), "{}", before.nines);
+    session.advance(session.start() + Span::from_millis(200));
+    let after = Durability::of(&session, &session.view(), Some(&before)).unwrap();
+    assert!(after.nines.starts_with("6.") && after.has_burst, "{}", after.nines);
+}
+
+#[test]
+fn settings_have_their_database_s_syntax_and_an_empty_panel_is_left_out() {
+    let session = run("system = { name = 'postgresql', synchronous_standby_names = '' }");
+    assert_eq!(Settings::of(&session, None).unwrap().lines, ["synchronous_standby_names = ''"]);
+    assert_eq!(story(&run("show = ['settings', 'lease']")).panels, []);
+}

@@ -1,5 +1,7 @@
 //! The panels beside the cluster. Each is an SVG of a fixed size, which the layout scales.
 
+mod durability;
+mod faults;
 mod hash_ring;
 mod vectors;
 
@@ -13,7 +15,9 @@ use crate::flight::ratio;
 use crate::geometry::{Point, Rect, px};
 use crate::hue::hue_index;
 use crate::layout::number;
-use crate::scene::panels::{Backup, InSync, LATENCIES_LIMIT, Latency, Lease, Panel, Update, Window};
+use crate::scene::panels::{
+    Backup, InSync, LATENCIES_LIMIT, Latency, Lease, Panel, ROW_HEIGHT, Settings, Update, Window,
+};
 use crate::words::{list, seconds};
 
 const LEFT: f64 = 10.0;
@@ -37,6 +41,11 @@ impl Drawing {
     fn rect(&mut self, class: &str, Rect { x, y, width, height }: Rect) {
         let class = class.to_owned();
         self.elements.push(html! { <rect {class} x={px(x)} y={px(y)} width={px(width)} height={px(height)} rx="3" /> });
+    }
+
+    fn cross(&mut self, Point { x, y }: Point) {
+        self.elements
+            .push(html! { <path class="loss-mark" d={format!("M{} {}m-3 -3l6 6m0 -6l-6 6", px(x), px(y))} /> });
     }
 
     fn title(&mut self, title: String, aside: String) {
@@ -81,6 +90,10 @@ pub(super) fn draw(panel: &Panel, area: Rect, names: &Names) -> Html {
         Panel::Window(one) => ("updates-in-flight", window(&mut drawing, one.as_ref(), names)),
         Panel::Backup(one) => ("backup", backup(&mut drawing, one)),
         Panel::Vectors(all) => ("version-vectors", vectors::draw(&mut drawing, all, names)),
+        Panel::Faults(all) => ("faults", faults::draw(&mut drawing, all, width, names)),
+        Panel::Durability(own) => ("durability", durability::draw(&mut drawing, own)),
+        Panel::Chart(svg) => return durability::chart(svg, area),
+        Panel::Settings(all) => ("settings", settings(&mut drawing, all, width)),
         Panel::InSync(set) => ("in-sync-set", in_sync(&mut drawing, set, names)),
     };
     html! {
@@ -88,6 +101,14 @@ pub(super) fn draw(panel: &Panel, area: Rect, names: &Names) -> Html {
             viewBox={format!("0 0 {} {}", px(width), px(height))} data-box={data_box(area)}>
             { for drawing.elements }
         </svg>
+    }
+}
+
+fn settings(drawing: &mut Drawing, Settings { title, lines, .. }: &Settings, width: f64) {
+    drawing.title(title.clone(), String::new());
+    for (index, line) in lines.iter().enumerate() {
+        drawing.text("code", LEFT, 34.0 + ROW_HEIGHT * number(index), fitted(line, (width - 2.0 * LEFT) * 0.93));
+        drawing.description.push(line.clone());
     }
 }
 

@@ -1,4 +1,4 @@
-//! Names the visitor's writes by their texts, which the visitor knows, in place of their version numbers.
+//! Names writes by their texts, as the picture does, in place of their version numbers.
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, OperationId};
@@ -23,9 +23,9 @@ struct Logged {
 }
 
 #[derive(Clone, Default)]
-pub(super) struct OwnWrites(Vec<Logged>);
+pub(super) struct WriteNames(Vec<Logged>);
 
-impl OwnWrites {
+impl WriteNames {
     pub(super) fn add(&mut self, file: FileId, version: Version, write: OperationId, is_own: bool) {
         if self.0.iter().any(|one| (one.write, one.version) == (write, version)) {
             return;
@@ -34,6 +34,14 @@ impl OwnWrites {
             self.0.remove(0);
         }
         self.0.push(Logged { file, version, write, is_own });
+    }
+
+    /// An edit is not the whole value of its version, and two versions with the same text would read alike.
+    fn is_known_by_text(&self, logged: &Logged, session: &Session) -> bool {
+        let is_whole = !session.is_edited(logged.file) && session.description().data_type().is_none();
+        let text = quoted(logged.write, session);
+        let mut others = self.0.iter().filter(|other| other.file == logged.file && other.version != logged.version);
+        is_whole && text.is_some() && others.all(|other| quoted(other.write, session) != text)
     }
 
     /// `followed` is the write whose update the beat reports, if it reports one.
@@ -53,13 +61,21 @@ impl OwnWrites {
         }
         // A version alone belongs to the file that the caption names, if it names only one.
         let whole = caption.text();
-        let is_only_one = |file| self.0.iter().all(|one| whole.contains(&name(one.file)) == (one.file == file));
+        let is_only_one = |file| {
+            let is_read = matches!(beat, Beat::Read { request, .. } if request.file == file);
+            let is_subject = |other| whole.contains(&name(other)) || is_read && other == file;
+            self.0.iter().all(|one| is_subject(one.file) == (one.file == file))
+        };
         // Two writes can get the same number, as after a failover or at two sites.
         let is_meant = |one: &Logged| {
             let mut twins = self.0.iter().filter(|other| (other.file, other.version) == (one.file, one.version));
             followed == Some(one.write) || twins.all(|twin| twin.write == one.write)
         };
-        for Logged { file, version, write, .. } in self.0.iter().filter(|one| one.is_own && is_meant(one)) {
+        for Logged { file, version, write, .. } in self.0.iter().filter(|one| {
+            whole.contains(&one.version.to_string())
+                && is_meant(one)
+                && (one.is_own || self.is_known_by_text(one, session))
+        }) {
             let Some(text) = quoted(*write, session) else { continue };
             names.extend(is_only_one(*file).then(|| (version.to_string(), text.clone())));
             names.push((format!("{} {version}", name(*file)), text));
@@ -77,7 +93,7 @@ pub(super) fn quoted(write: OperationId, session: &Session) -> Option<String> {
 fn replaced(mut rest: &str, names: &[(String, String)]) -> String {
     let mut text = String::new();
     while let Some(letter) = rest.chars().next() {
-        let starts_word = text.is_empty() || text.ends_with(' ');
+        let starts_word = (text.is_empty() || text.ends_with(' ')) && text.rfind('“') <= text.rfind('”');
         let after = |old: &str| rest.strip_prefix(old).filter(|after| !after.starts_with(char::is_alphanumeric));
         if starts_word && let Some((new, after)) = names.iter().find_map(|(old, new)| Some((new, after(old)?))) {
             text.push_str(new);
