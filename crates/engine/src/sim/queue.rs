@@ -32,6 +32,11 @@ impl<T> Queue<T> {
         self.heap.peek().map(|entry| entry.at)
     }
 
+    /// All items with their times, in no particular order.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (Time, &T)> {
+        self.heap.iter().map(|entry| (entry.at, &entry.item))
+    }
+
     /// Takes the next item.
     pub fn pop(&mut self) -> Option<(Time, T)> {
         self.heap.pop().map(|entry| (entry.at, entry.item))

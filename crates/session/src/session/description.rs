@@ -4,7 +4,7 @@ use core::ops::Range;
 
 use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::replication::{Description, Version};
-use replicarium_engine::sim::{FileId, OperationId, ServerId, Span, Time};
+use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{
     BackupFailure, BackupView, Command, EventKind, FileDescription, Recovery, SpreadView, WindowView,
@@ -41,13 +41,6 @@ impl Session {
     #[must_use]
     pub fn clock(&self, server: ServerId) -> Option<Time> {
         self.world.clock(server)
-    }
-
-    /// How long the work in a server's queue will take.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn backlog(&self, server: ServerId) -> Option<Span> {
-        self.world.backlog(server)
     }
 
     /// A server's latest read lease by its own clock, even if that has expired.

@@ -7,6 +7,7 @@
 //! time, adding members before removing any. Most decisions change one of thousands of groups, so two indices
 //! (`membership_index.rs`, `placement/assignments.rs`) are updated instead of rebuilt.
 
+use core::ops::Range;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -18,7 +19,7 @@ use super::manager::{LeaseRequest, Manager};
 use super::note::CoordinatorNote;
 use super::placement::Placer;
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{GroupPlacement, GroupSpec, Incarnation, Membership};
+use crate::replication::{GroupPlacement, Incarnation, Membership};
 use crate::sim::{GroupId, ServerId, Time};
 
 /// The leader's working state, all of which can be lost and rebuilt.
@@ -63,6 +64,15 @@ impl Controller {
     /// The servers that it suspects.
     pub(super) fn suspects(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.detection.suspects()
+    }
+
+    pub(super) fn failure_timeout(&self, configuration: &Configuration, server: ServerId) -> Option<Range<Time>> {
+        self.detection.timeout(server, configuration.policy.control.detector)
+    }
+
+    pub(super) fn repair_delay(&self, configuration: &Configuration, server: ServerId) -> Option<Range<Time>> {
+        let since = self.detection.suspected_since(server).filter(|_| has_ring_groups(configuration))?;
+        Some(since..since + configuration.policy.control.repair_after)
     }
 
     /// The groups of which the server should be a member.
@@ -152,8 +162,7 @@ impl Controller {
 
     /// Gives up on servers that have been silent for too long, so that their copies are recreated elsewhere.
     fn give_up(&mut self, configuration: &Configuration, now: Time, out: &mut CoordinatorOut) {
-        let on_ring = |spec: &GroupSpec| matches!(spec.placement, GroupPlacement::Ring { .. });
-        if !configuration.groups.values().any(on_ring) {
+        if !has_ring_groups(configuration) {
             return;
         }
         let mut is_any_late = false;
@@ -205,4 +214,8 @@ impl Controller {
         let detection = &self.detection;
         self.manager.on_decided(group, decided, |server| detection.knows(server));
     }
+}
+
+fn has_ring_groups(configuration: &Configuration) -> bool {
+    configuration.groups.values().any(|spec| matches!(spec.placement, GroupPlacement::Ring { .. }))
 }

@@ -1,5 +1,6 @@
 //! Failure detection: which servers a node suspects, and the last known incarnation of each.
 
+use core::ops::Range;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::replication::{Detector, HeartbeatHistory, Incarnation};
@@ -73,6 +74,16 @@ impl FailureDetection {
     /// The servers that are suspected.
     pub fn suspects(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.servers.iter().filter(|(_, seen)| seen.suspected_since.is_some()).map(|(server, _)| *server)
+    }
+
+    pub fn suspected_since(&self, server: ServerId) -> Option<Time> {
+        self.servers.get(&server)?.suspected_since
+    }
+
+    /// From the server's last heartbeat until the detector expires. None if the server is suspected already.
+    pub fn timeout(&self, server: ServerId, detector: Detector) -> Option<Range<Time>> {
+        let history = &self.servers.get(&server).filter(|seen| seen.suspected_since.is_none())?.history;
+        Some(history.last_heard()..history.last_heard() + history.tolerated_silence(detector))
     }
 
     /// The server's last reported incarnation, or `None` if it has never been heard from.

@@ -30,6 +30,7 @@ mod suspicion_quorum;
 #[cfg(test)]
 mod tests;
 
+use core::ops::Range;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -198,6 +199,16 @@ impl Coordinator {
     /// The suspected servers. Only the leader has any.
     pub fn suspects(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.controller.iter().flat_map(Controller::suspects)
+    }
+
+    /// From a server's last heartbeat until the detector expires. None unless this node leads and trusts the server.
+    pub(crate) fn failure_timeout(&self, server: ServerId) -> Option<Range<Time>> {
+        self.controller.as_ref()?.failure_timeout(&self.configuration, server)
+    }
+
+    /// From the suspicion of a server until this node gives up on it. None if that would move no copy.
+    pub(crate) fn repair_delay(&self, server: ServerId) -> Option<Range<Time>> {
+        self.controller.as_ref()?.repair_delay(&self.configuration, server)
     }
 
     /// Whether it is electing a new primary for the group.

@@ -166,6 +166,21 @@ impl HeartbeatHistory {
         }
     }
 
+    /// The longest silence that `detector` accepts, found by bisection.
+    pub(crate) fn tolerated_silence(&self, detector: Detector) -> Span {
+        let mut accepted = 0;
+        let mut too_long = INTERVAL_LIMIT_MICROS;
+        while too_long - accepted > 1 {
+            let middle = accepted.midpoint(too_long);
+            if self.is_silent(detector, self.last_heard + Span::from_micros(middle)) {
+                too_long = middle;
+            } else {
+                accepted = middle;
+            }
+        }
+        Span::from_micros(accepted)
+    }
+
     /// Adds an interval to the history, and drops the oldest if the history is full.
     fn remember(&mut self, interval: u64) {
         if self.intervals.len() == WINDOW

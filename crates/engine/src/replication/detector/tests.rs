@@ -69,6 +69,15 @@ fn a_timeout_expires_only_after_its_duration() {
 }
 
 #[test]
+fn the_tolerated_silence_ends_where_the_suspicion_begins() {
+    let history = history(&[900, 1_100], 100);
+    assert_eq!(history.tolerated_silence(Detector::TimeOut { after: HUNDRED }), HUNDRED);
+    // Threshold 8 is reached 5.61 deviations above the mean.
+    let phi = Detector::PhiAccrual { threshold_tenths: 80, deviation_min: HUNDRED, pause_accepted: Span::ZERO };
+    assert_eq!(history.tolerated_silence(phi).as_micros() / 1_000, 1_561);
+}
+
+#[test]
 fn the_minimum_deviation_and_the_accepted_pause_delay_suspicion() {
     let history = history(&[1_000], 200);
     assert_eq!(history.deviation(), Span::ZERO);

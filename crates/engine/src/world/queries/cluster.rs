@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::client::Client;
 use crate::event::{Event, MAIN_GROUP};
 use crate::replication::{Description, Instance};
-use crate::sim::{ClientId, FileId, GroupId, MessageId, NodeId, OperationId, ServerId, Span, Time};
+use crate::sim::{ClientId, FileId, GroupId, MessageId, NodeId, OperationId, ServerId, Time};
 use crate::world::engine::World;
 use crate::world::requests::CLIENT;
 use crate::world::view::consensus::ConsensusView;
@@ -158,13 +158,6 @@ impl World {
     #[must_use]
     pub fn clock(&self, server: ServerId) -> Option<Time> {
         Some(self.cluster.servers.get(server)?.clock.reading(self.now))
-    }
-
-    /// How long the work in a server's queue will take.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn backlog(&self, server: ServerId) -> Option<Span> {
-        Some(self.cluster.servers.get(server)?.backlog(self.now))
     }
 
     /// The protocol's details about a server in one group. Empty if it is not a member.

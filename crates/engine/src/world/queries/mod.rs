@@ -3,3 +3,4 @@
 mod cluster;
 mod files;
 mod oracle;
+pub(crate) mod waits;

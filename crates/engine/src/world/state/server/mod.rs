@@ -165,11 +165,6 @@ impl Server {
         })
     }
 
-    /// How long the work in its queue will take.
-    pub fn backlog(&self, now: Time) -> Span {
-        self.busy_until.since(now)
-    }
-
     /// Queues work of this duration behind all earlier work. Returns when it will be done.
     pub fn reserve_service_time(&mut self, now: Time, takes: Span) -> Time {
         self.busy_until = self.busy_until.max(now) + takes;
