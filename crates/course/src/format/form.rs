@@ -167,6 +167,7 @@ pub(crate) struct ActionForm {
     pub set: Option<Vec<String>>,
     #[serde(default)]
     pub at: Vec<AtForm>,
+    pub pause_at: Option<Duration>,
     pub runs: Option<Duration>,
     pub feedback: Option<String>,
 }

@@ -6,6 +6,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Condition, Expectation, Scenario, TimedCommand};
 use replicarium_session::{Fulfilment, Session};
 
+use super::Pause;
 use super::goal::{Goal, GoalResult};
 use crate::criteria::check::is_measurement;
 use crate::exercise::fact::hold;
@@ -57,6 +58,8 @@ pub struct PracticeAction {
     pub design: Option<Arc<Scenario>>,
     /// Its commands, with times counted from the click.
     pub commands: Vec<TimedCommand>,
+    /// Where the move waits for the student to give one of its commands. Its time is counted from the click.
+    pub pause: Option<Pause>,
     /// How long the run continues after the click.
     pub runs: Span,
     /// The message shown if the move doesn't reach the goal.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::Command;
@@ -130,16 +131,19 @@ fn before_faults(scenario: &Scenario, begins: Span, ends: Span) -> Vec<Pause> {
         if at == Span::ZERO || at <= begins || at > ends || pauses.iter().any(|pause| pause.at == at) {
             continue;
         }
-        let commands = planned_at(scenario, at);
-        let mut action = commands.iter().map(command_label).collect::<Vec<_>>().join(", ");
-        if let Some(first) = action.get_mut(..1) {
-            first.make_ascii_uppercase();
-        }
-        let action = names.apply(action);
-        let pause = Pause { at, text: String::new(), action: Some(action), commands, expectations: Vec::new() };
+        let pause = before_commands(at, planned_at(scenario, at), &names);
         pauses.insert(pauses.partition_point(|earlier| earlier.at < at), pause);
     }
     pauses
+}
+
+/// A pause whose button is named after the commands that it causes.
+fn before_commands(at: Span, commands: Vec<Command>, names: &Names) -> Pause {
+    let mut action = commands.iter().map(command_label).collect::<Vec<_>>().join(", ");
+    if let Some(first) = action.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    Pause { at, text: String::new(), action: Some(names.apply(action)), commands, expectations: Vec::new() }
 }
 
 fn practice(form: &TaskForm, exercise: &Exercise) -> Result<Practice, ReadError> {
@@ -165,7 +169,7 @@ fn practice(form: &TaskForm, exercise: &Exercise) -> Result<Practice, ReadError>
     };
     let actions = all("task.action", &form.action, |field, form| {
         let design = form.set.as_ref().map(|lines| cluster(&overrides(&format!("{field}.set"), lines)?));
-        action(field, form, design.transpose()?)
+        action(field, form, design.transpose()?, &own.as_ref().unwrap_or(&exercise.scenario).names())
     })?;
     at_most("task.caption", form.caption.len(), ENTRIES_LIMIT)?;
     let captions = all("task.caption", &form.caption, |field, form| caption(field, form, &actions))?;
@@ -206,7 +210,12 @@ fn conditions(expectations: Vec<Expectation>) -> Vec<Condition> {
     expectations.into_iter().map(|expectation| expectation.condition).collect()
 }
 
-fn action(field: &str, form: &ActionForm, design: Option<Arc<Scenario>>) -> Result<PracticeAction, ReadError> {
+fn action(
+    field: &str,
+    form: &ActionForm,
+    design: Option<Arc<Scenario>>,
+    names: &Names,
+) -> Result<PracticeAction, ReadError> {
     check_id(field, &form.id)?;
     check_text(&format!("{field}.label"), &form.label, TITLE_LIMIT_CHARACTERS)?;
     let mut commands = commands(&format!("{field}.at"), &form.at)?;
@@ -217,7 +226,16 @@ fn action(field: &str, form: &ActionForm, design: Option<Arc<Scenario>>) -> Resu
     if runs <= last || runs > MOVE_LIMIT {
         return Err(Problem::new(format!("{field}.runs"), "expected a time after its last command, up to 60 s").into());
     }
+    let pause = form.pause_at.map(|at| {
+        let due = commands.iter().filter(|timed| timed.at == Time::ZERO + at.0);
+        before_commands(at.0, due.map(|timed| timed.command.clone()).collect(), names)
+    });
+    if pause.as_ref().is_some_and(|pause| pause.commands.is_empty() || pause.at == Span::ZERO) {
+        let message = "expected the time of one of this action's commands, after 0 s";
+        return Err(Problem::new(format!("{field}.pause_at"), message).into());
+    }
     Ok(PracticeAction {
+        pause,
         id: form.id.clone(),
         label: form.label.clone(),
         design,

@@ -142,7 +142,7 @@ fn every_break_challenge_is_solved_without_hitting_a_millisecond() {
 fn after_settling_the_caption_says_what_became_of_the_action() {
     let said = |id: &str, script: &[&str]| caption(&played(&challenge(id), script));
     let script = ["Partition > S4 > S5 > Cut them off", "Write", "settle", "Read > from S5", "settle"];
-    assert_eq!(said("miss-the-quorum", &script[..3]), "The write of “Meet at 9” was acknowledged.");
+    assert_eq!(said("miss-the-quorum", &script[..3]), "The write of “Meet at 8” was acknowledged.");
     assert_eq!(said("miss-the-quorum", &script), "The read of notes.txt fails: the client could not reach S5.");
     let split = said("two-primaries-one-cut", &["Partition > S1 > C1 > Cut them off", "settle"]);
     assert!(split.ends_with("Two servers now act as the primary: S1 and S2."), "{split}");

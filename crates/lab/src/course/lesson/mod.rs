@@ -51,6 +51,7 @@ pub(crate) enum Message {
     /// Shows the moment that decides a question.
     See(String, Span),
     Move(usize),
+    ResumeMove,
     RestartTask,
     Hint,
 }
@@ -127,7 +128,8 @@ impl Component for Lesson {
         let live = if is_read || is_task { "off" } else { "polite" };
         let next = props.next_exercise.as_ref().map_or_else(|| "Next: Finish".to_owned(), next_exercise_label);
         let is_tall = self.playback.run.has_panels();
-        let highlighted = if is_task { None } else { buttons.first().map(|button| button.server) };
+        let is_awaited = !is_task || self.playback.move_pause().is_some();
+        let highlighted = buttons.first().map(|button| button.server).filter(|_| is_awaited);
         html! {
             <main class={classes!("lesson", is_tall.then_some("has-tall-picture"))} data-testid="exercise" data-step={step.word()}>
                 { panel::Panel { props, playback: &self.playback, shows_hint: self.shows_hint, send: &send }.draw() }
@@ -226,6 +228,10 @@ impl Lesson {
                 playback.show_evidence(exercise, given, at + JUST_AFTER);
             }
             Message::Move(index) => playback.act(index),
+            Message::ResumeMove => {
+                playback.resume_move();
+                dom::focus_later(".lesson-moves .chosen".to_owned());
+            }
             Message::RestartTask => {
                 playback.start_task();
                 dom::focus_later(".lesson-moves button".to_owned());
@@ -251,11 +257,15 @@ impl Lesson {
     /// The actions that belong on a server's card.
     fn server_buttons(&self, opened: &Opened) -> Vec<CardButton> {
         let playback = &self.playback;
-        let of_pause = |pause: Option<&Pause>| {
+        let with_message = |pause: Option<&Pause>, message: Message| {
             let (server, label, _) = on_server(pause?.commands.iter())?;
-            Some(CardButton { server, label, message: Message::Proceed })
+            Some(CardButton { server, label, message })
         };
+        let of_pause = |pause| with_message(pause, Message::Proceed);
         match opened.step {
+            Step::Challenge if playback.move_pause().is_some() => {
+                with_message(playback.move_pause(), Message::ResumeMove).into_iter().collect()
+            }
             Step::Predict if !opened.picked.is_empty() => {
                 of_pause(playback.plan.opening_action()).into_iter().collect()
             }

@@ -177,7 +177,13 @@ impl Panel<'_> {
                 if self.shows_hint && let Some(hint) = task.hint.as_deref() {
                     <p class="lesson-hint" tabindex="-1" data-testid="task-hint">{ plain(hint) }</p>
                 }
-                <div class="lesson-way">{ self.next_exercise(is_solved) }</div>
+                <div class="lesson-way">
+                    if let Some(label) = playback.move_pause().and_then(|pause| pause.action.as_deref()) {
+                        { self.button(label, "resume-move", "primary", Message::ResumeMove) }
+                    } else {
+                        { self.next_exercise(is_solved) }
+                    }
+                </div>
             </>
         }
     }

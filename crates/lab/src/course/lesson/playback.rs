@@ -19,6 +19,8 @@ pub(super) struct Playback {
     pub(super) is_hypothetical: bool,
     /// The task so far, and the action that was chosen last.
     played: Option<(Played, Option<usize>)>,
+    /// Where the last move waits for the student, until they have gone on.
+    move_pause: Option<Pause>,
     /// Why the last action of the task wasn't possible.
     refusal: Option<String>,
 }
@@ -62,8 +64,10 @@ impl Playback {
         let plan = exercise.lesson_plan().unwrap_or_default();
         let mut session = Session::new(&exercise.scenario, exercise.seed);
         session.advance(session.start() + plan.starts_at);
-        let run = run_of(&plan, session);
-        Self { plan, run, pause: 0, is_hypothetical: false, played: None, refusal: None }
+        let mut end = session.clone();
+        end.advance(end.start() + plan.pauses.last().map(|pause| pause.at).unwrap_or_default());
+        let run = run_of(&plan, session).with_plan(None, &end);
+        Self { plan, run, pause: 0, is_hypothetical: false, played: None, move_pause: None, refusal: None }
     }
 
     /// The time of the last pause.
@@ -132,6 +136,7 @@ impl Playback {
         let played = practice.start();
         self.run = run_of(&self.plan, played.session.clone());
         self.played = Some((played, None));
+        self.move_pause = None;
         self.refusal = None;
     }
 
@@ -143,9 +148,14 @@ impl Playback {
             Ok(played) => {
                 let mut session = played.session.clone();
                 session.seek(played.began);
-                self.run = run_of(&self.plan, session);
-                self.run.play_to(played.session.now());
+                let title = action.design.is_some().then_some(action.label.as_str());
+                let run = run_of(&self.plan, session).with_plan(title, &played.session);
+                let is_another_design = action.design.is_some() && self.chosen() != Some(index);
+                self.run = if is_another_design { run.after(&self.run) } else { run };
+                let pause = action.pause.as_ref().map(|pause| played.began + pause.stops_at());
+                self.run.play_to(pause.unwrap_or(played.session.now()));
                 self.played = Some((played, Some(index)));
+                self.move_pause.clone_from(&action.pause);
                 if !self.plan.details.hides_roles {
                     self.run.narrate_briefly();
                 }
@@ -158,10 +168,26 @@ impl Playback {
         }
     }
 
+    /// The pause at which a move waits for the student.
+    pub(super) fn move_pause(&self) -> Option<&Pause> {
+        self.move_pause.as_ref().filter(|_| !self.run.is_moving())
+    }
+
+    /// Gives the command that the move waits for, and plays the rest.
+    pub(super) fn resume_move(&mut self) {
+        let (Some(pause), Some((played, _))) = (self.move_pause.take(), &self.played) else { return };
+        self.run.seek(played.began + pause.at);
+        self.run.play_to(played.session.now());
+    }
+
+    fn is_move_shown(&self) -> bool {
+        !self.run.is_moving() && self.move_pause.is_none()
+    }
+
     /// The task's goals. A move changes their marks once it has been shown.
     pub(super) fn goals(&self) -> &[GoalResult] {
         match &self.played {
-            Some((played, _)) if self.run.is_moving() => &played.pending_goals,
+            Some((played, _)) if !self.is_move_shown() => &played.pending_goals,
             Some((played, _)) => &played.goals,
             None => &[],
         }
@@ -175,11 +201,17 @@ impl Playback {
     /// What is happening in the last move.
     pub(super) fn narration(&self) -> Option<Caption> {
         let action = self.plan.practice.as_ref()?.actions.get(self.chosen()?)?;
+        if let Some(label) = self.move_pause().and_then(|pause| pause.action.as_ref()) {
+            return Some(Caption::plain(
+                Topic::Opening,
+                &format!("You chose “{}”. Now press “{label}”.", action.label),
+            ));
+        }
         let caption = self.run.caption();
         let (played, _) = self.played.as_ref()?;
         let is_about_move = caption.topic != Topic::Opening && self.run.captioned_at() >= played.began;
         // The narrator speaks of primaries and replicas, which the first lessons have not introduced.
-        if self.plan.details.hides_roles || !is_about_move {
+        if self.plan.details.hides_roles || !is_about_move || self.run.is_steady() {
             return Some(Caption::plain(Topic::Opening, &format!("You chose “{}”.", action.label)));
         }
         Some(caption.clone())
@@ -190,7 +222,7 @@ impl Playback {
         if let Some(refusal) = &self.refusal {
             return Some(Outcome::NotYet(refusal.clone()));
         }
-        if self.run.is_moving() {
+        if !self.is_move_shown() {
             return None;
         }
         let (practice, (played, last)) = self.plan.practice.as_ref().zip(self.played.as_ref())?;
@@ -268,7 +300,10 @@ mod tests {
             for action in practice.solve(1_000).unwrap() {
                 assert!(!matches!(playback.outcome(), Some(Outcome::Solved(_))), "{}", lesson.id);
                 playback.act(practice.actions.iter().position(|one| one.id == action.id).unwrap());
-                assert!(watch(&mut playback) < 60.0, "{}: {} takes too long to watch", lesson.id, action.id);
+                let before_pause = watch(&mut playback);
+                assert_eq!(playback.outcome().is_none(), action.pause.is_some(), "{}", lesson.id);
+                playback.resume_move();
+                assert!(before_pause + watch(&mut playback) < 60.0, "{}: {} takes too long", lesson.id, action.id);
             }
             assert_eq!(playback.outcome(), Some(Outcome::Solved(practice.success.clone())), "{}", lesson.id);
             assert_eq!(playback.run.session().trace_hash(), playback.played.unwrap().0.session.trace_hash());
