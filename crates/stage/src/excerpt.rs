@@ -61,7 +61,8 @@ impl Excerpt {
     }
 
     /// Short texts mostly differ in their last word.
-    pub(crate) fn of_label(text: &str) -> Self {
+    #[must_use]
+    pub fn of_label(text: &str) -> Self {
         match text.rsplit_once(' ') {
             Some((start, rest)) if text.len() <= LABEL_BYTES && start.chars().count() >= SHORTEST_START => {
                 Self { start: format!("{start} "), rest: rest.to_owned() }

@@ -5,6 +5,7 @@
 //! - Servers, badges, copies and messages look as in the table: see `view/symbols.css` and `message_chip.rs`.
 //! - A message with an edit shows its change, such as “+3”. A primary or a CRDT's site lists its last changes, and
 //!   marks a duplicate *ignored* or *again*.
+//! - Time and replies look as in the table too: see [`requests`], [`countdown`], [`service_queue`] and [`reply`].
 //! - Siblings have their version vectors side by side, for the file used last and up to five servers.
 //! - An erasure-coded file is shown in slices, until a read joins them. Real shards split bytes, not pixels.
 //! - A write that the cluster will discard is labelled while a server holds it. So are sites that can never agree.
@@ -19,6 +20,7 @@
 #![cfg(not(all(test, target_arch = "wasm32")))]
 
 mod contents;
+pub mod countdown;
 pub mod excerpt;
 pub mod export;
 pub mod flight;
@@ -33,7 +35,11 @@ pub mod logs;
 pub mod media;
 mod message_chip;
 pub mod painter;
+pub mod progress;
+pub mod reply;
+pub mod requests;
 pub mod scene;
+pub mod service_queue;
 pub mod shapes;
 pub mod shard;
 pub mod size;

@@ -3,13 +3,14 @@
 
 use std::f64::consts::{FRAC_PI_2, PI};
 
-use replicarium_engine::sim::{MessageId, Time};
+use replicarium_engine::sim::{FileId, MessageId, Time};
 use replicarium_engine::world::{MessageKind, MessageView};
 use web_sys::CanvasRenderingContext2d;
 
 use crate::flight::Flight;
 use crate::geometry::{Point, Rect, Route};
 use crate::hue::hue_index;
+use crate::reply::OK;
 use crate::shapes::{Palette, shape};
 use crate::words::{BOLD, safe_width};
 
@@ -47,14 +48,15 @@ pub(crate) struct Colours<'a> {
     pub(crate) tint: f64,
 }
 
-fn face(message: &MessageView, label: &str) -> Option<(Kind, String)> {
+fn face(message: &MessageView, file: Option<FileId>, label: &str) -> Option<(Kind, String)> {
     let vote = if label.contains("pre") { "pre-vote" } else { "vote" };
     let contents = label.strip_prefix('“').and_then(|text| text.strip_suffix('”'));
     let has_data = contents.is_some() || matches!(message.kind, MessageKind::Update | MessageKind::FullCopy);
     let text = contents.unwrap_or(label).to_owned();
-    let (kind, text) = match (message.kind, message.file) {
+    let (kind, text) = match (message.kind, file) {
         (MessageKind::Heartbeat | MessageKind::Control | MessageKind::Election, _) => return None,
         (MessageKind::Ack, _) => (Kind::Ack, "ack".to_owned()),
+        (MessageKind::Answer, _) if label == OK => (Kind::Ack, text),
         (MessageKind::VoteRequest, _) => (Kind::Word, format!("{vote}?")),
         (MessageKind::VoteGranted, _) => (Kind::Ack, vote.to_owned()),
         (MessageKind::VoteRefused, _) => (Kind::Refusal, format!("no {vote}")),
@@ -73,6 +75,7 @@ impl MessageChip {
     /// The chip on its route, clear of both ends. `size` is relative to the usual one.
     pub(crate) fn of(
         message: &MessageView,
+        file: Option<FileId>,
         label: &str,
         route: &Route,
         now: Time,
@@ -82,7 +85,7 @@ impl MessageChip {
         if message.lost.is_some() {
             return None;
         }
-        let (kind, text) = face(message, label)?;
+        let (kind, text) = face(message, file, label)?;
         let width = (safe_width(&text, TYPE_SIZE) * BOLD + 8.0) * size;
         let height = HEIGHT * size;
         let clearance = |share: f64| {

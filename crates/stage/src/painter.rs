@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use replicarium_engine::sim::{MessageId, NodeId, Time};
+use replicarium_engine::sim::{FileId, MessageId, NodeId, Time};
 use replicarium_engine::world::{MessageKind, MessageView, Traffic};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
@@ -54,6 +54,11 @@ pub trait Surface {
     /// The text or the edit that a message carries, even if it is too long for a label.
     fn contents(&self, _message: &MessageView) -> Option<&str> {
         None
+    }
+
+    /// The file whose colour a message has.
+    fn file(&self, message: &MessageView) -> Option<FileId> {
+        message.file
     }
 
     /// The size of symbols and labels, relative to the usual one.
@@ -279,7 +284,9 @@ pub(crate) fn take_chips(
     let stage = Rect { x: 0.0, y: 0.0, width: surface.extent().width, height: surface.extent().height };
     messages.retain(|message| {
         let Some(route) = surface.route(message.from, message.to) else { return true };
-        let chip = |text: &str| MessageChip::of(message, text, &route, now, is_resting, surface.symbol_size());
+        let chip = |text: &str| {
+            MessageChip::of(message, surface.file(message), text, &route, now, is_resting, surface.symbol_size())
+        };
         let chip = surface.contents(message).and_then(chip).or_else(|| chip(&surface.label(message)));
         let Some(mut chip) = chip else { return true };
         chip.rect = chip.rect.kept_in(&stage);

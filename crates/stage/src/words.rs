@@ -6,7 +6,7 @@ use replicarium_engine::notation::Names;
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, Span};
 use replicarium_engine::text::{listed, visible};
-use replicarium_engine::world::View;
+use replicarium_engine::world::{OperationKind, View};
 
 const NAME_LIMIT_CHARACTERS: usize = 22;
 /// The width of a letter in the small texts on the stage, about.
@@ -88,6 +88,24 @@ pub fn list<T: Display>(items: &[T], limit: usize, plural: &str) -> String {
 pub(crate) fn seconds(span: Span) -> String {
     let hundredths = span.as_micros() / 10_000;
     format!("{}.{:02} s", hundredths / 100, hundredths % 100)
+}
+
+/// "120 ms", or "1.25 s" from one second on.
+pub(crate) fn duration(span: Span) -> String {
+    match (span.as_micros() + 500) / 1_000 {
+        0 => "under 1 ms".to_owned(),
+        millis @ ..1_000 => format!("{millis} ms"),
+        _ => seconds(span + Span::from_millis(5)),
+    }
+}
+
+pub(crate) fn operation_noun(kind: OperationKind) -> &'static str {
+    match kind {
+        OperationKind::Write => "write",
+        OperationKind::Read => "read",
+        OperationKind::Delete => "deletion",
+        OperationKind::Call => "call",
+    }
 }
 
 /// What the simple view calls a client.

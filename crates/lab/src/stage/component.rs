@@ -3,6 +3,7 @@
 use replicarium_engine::sim::{NodeId, ServerId, Time};
 use replicarium_stage::layout::{Adjustments, Layout};
 use replicarium_stage::logs::COLUMNS_LIMIT;
+use replicarium_stage::requests::{self, Comparison};
 use replicarium_stage::scene::{Scene, Topology};
 use replicarium_stage::view::Controls;
 use replicarium_stage::view::placed::data_box;
@@ -164,6 +165,7 @@ impl Component for LabStage {
                     onclick={link.callback(Message::Click)} oncontextmenu={link.callback(Message::ContextMenu)}
                     onpointerdown={link.callback(Message::PointerDown)} onpointermove={link.callback(Message::PointerMove)}
                     onpointerup={link.callback(Message::PointerUp)} onpointercancel={link.callback(|_| Message::PointerCancel)}>
+                    <>{ requests::draw(scene.requests.as_ref(), &Comparison::default()) }</>
                     { stage.draw(scene, &controls) }
                     if scene.topology == Topology::Crowd && let Some(logs) = scene.logs.as_ref() {
                         <div class="crowd-logs" role="group" aria-label="Logs" tabindex="0">{ logs.table(COLUMNS_LIMIT, false) }</div>

@@ -38,7 +38,7 @@ impl Layout {
     /// A place beside each client that has a result. It covers nothing, and as little of the walls and links as possible. A
     /// client without such a place is left out.
     #[must_use]
-    pub fn callouts(&self, scene: &Scene, reserved: Option<Rect>, walls: &[Vec<Point>]) -> Vec<Callout> {
+    pub fn callouts(&self, scene: &Scene, reserved: &[Rect], walls: &[Vec<Point>]) -> Vec<Callout> {
         let mut callouts = Vec::new();
         if self.file_text.is_some() || scene.clients.iter().all(|client| client.outcome.is_none()) {
             return callouts;

@@ -44,7 +44,7 @@ impl Layout {
         let rect = node.rect;
         let has_note = !card.notes.is_empty();
         if self.logs.is_none() {
-            return if has_note { vec![rect.grown(8.0)] } else { Vec::new() };
+            return if has_note || card.countdown.is_some() { vec![rect.grown(8.0)] } else { Vec::new() };
         }
         let rim = if self.button_side(node.id, scene) == Side::Below { rect.y - 7.0 } else { rect.bottom() - 9.0 };
         let on_rim = |x: f64, width: f64| Rect { x, y: rim, width, height: 16.0 };

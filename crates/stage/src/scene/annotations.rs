@@ -15,8 +15,6 @@ use super::{Scene, Topology, successor};
 /// An event stays on the stage this long, if it is among so many of the latest.
 const LIFETIME: Span = Span::from_millis(500);
 const EVENTS_LIMIT: usize = 1_000;
-/// A shorter queue of requests comes and goes.
-const LONG_QUEUE: Span = Span::from_millis(100);
 /// More would hide the cluster.
 const ANNOTATIONS_LIMIT: usize = 3;
 
@@ -81,9 +79,6 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&
                 format!("doesn't know that {new} took over")
             };
             add(server.id.into(), text);
-        }
-        if session.backlog(server.id) > Some(LONG_QUEUE) {
-            add(server.id.into(), "overloaded: requests wait in its queue".to_owned());
         }
         if !view.policy.control.checksums && card.chips.iter().any(|chip| chip.state == "corrupt") {
             add(server.id.into(), "has no checksum to notice the damage".to_owned());

@@ -3,7 +3,7 @@
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{AckWhen, Contract, Property, Roles, Version};
-use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, ZoneId};
+use replicarium_engine::sim::{FileId, ServerId, Span, ZoneId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{
     CopyView, Duty, EventKind, FileDescription, OperationView, Role, ServerStatus, ServerView, View,
@@ -18,6 +18,7 @@ use super::values::{self, Value};
 use super::zones::status_word;
 use super::{holders, loss};
 use crate::contents::short_text;
+use crate::countdown::{Countdown, is_cut_off};
 use crate::excerpt::Excerpt;
 use crate::media::media_type;
 use crate::words::{list, short_name};
@@ -51,6 +52,8 @@ pub struct Card {
     pub epoch: Option<String>,
     /// The server's problems that no link shows, the most important first.
     pub notes: Vec<String>,
+    /// How much longer the cluster waits for it.
+    pub countdown: Option<Countdown>,
     /// The newest last.
     pub chips: Vec<Chip>,
     /// The last changes that reached it, of the file that was edited last.
@@ -204,6 +207,11 @@ impl<'a> Cards<'a> {
             is_notable: !role.is_empty() && (is_leader || is_tail || server.role == Role::Joining),
             epoch: epoch.map(|roles| format!("{} {}", roles.epoch, server.epoch)),
             notes: self.notes(server, &chips),
+            countdown: if is_crowd {
+                None
+            } else {
+                Countdown::of(server, self.session, self.view, self.detail.coordinator)
+            },
             chips,
             changes: Vec::new(),
             more,
@@ -269,13 +277,7 @@ impl<'a> Cards<'a> {
     }
 
     fn notes(&self, server: &ServerView, chips: &[Chip]) -> Vec<String> {
-        let node = NodeId::Server(server.id);
         let is_up = server.status == ServerStatus::Up;
-        let is_blocked = || {
-            let links = self.view.links.iter();
-            let mut links = links.filter(|link| link.first == node && matches!(link.second, NodeId::Coordinator(_)));
-            links.next().is_some_and(|first| first.cut && links.all(|link| link.cut))
-        };
         // A shard has no room for its state, and a circle or a box none for its copies.
         let shard = chips.iter().find(|chip| ["data", "parity"].contains(&chip.kind)).map(|chip| chip.state);
         let hides_copies = matches!(self.topology, Topology::Ring | Topology::Crowd);
@@ -288,7 +290,7 @@ impl<'a> Cards<'a> {
             (shard == Some("stale"), "stale"),
             (is_up && server.disk.full, "disk full"),
             (is_up && server.disk.slow_factor > 1, if server.disk.is_stalled() { "disk stalled" } else { "slow disk" }),
-            (is_up && !self.detail.coordinator && is_blocked(), "heartbeats blocked"),
+            (is_up && !self.detail.coordinator && is_cut_off(server.id, self.view), "heartbeats blocked"),
             (drift < 0, "slow clock"),
             (drift > 0, "fast clock"),
         ];

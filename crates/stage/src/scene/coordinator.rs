@@ -1,11 +1,12 @@
 //! The nodes of the coordinator, and what each is doing.
 
 use replicarium_engine::sim::CoordinatorId;
-use replicarium_engine::world::{CoordinatorNodeView, View};
+use replicarium_engine::world::{CoordinatorNodeView, ServerStatus, View};
 
 use super::detail::Detail;
 use super::focus::Focus;
 use super::topology::has_several_groups;
+use crate::countdown::needs_coordinator;
 
 /// One node of the coordinator.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,9 +23,7 @@ pub struct Coordinator {
 impl Coordinator {
     /// None where nothing needs a coordinator.
     pub(super) fn all(view: &View, focus: Option<Focus>, detail: Detail) -> Vec<Self> {
-        let is_appointed = view.policy.description().has_appointed_leader();
-        let is_needed = is_appointed || view.contracts.len() > 1 || !view.services.is_empty();
-        if !is_needed {
+        if !needs_coordinator(view) {
             return Vec::new();
         }
         let nodes = &view.coordinator.nodes;
@@ -45,6 +44,9 @@ fn state(node: CoordinatorNodeView, view: &View, focus: Option<Focus>, detail: D
         _ if !node.is_up => ("down", "crashed"),
         _ if !all.nodes.iter().any(|node| node.is_up && node.leads) => ("alert", "no leader"),
         _ if !node.leads => ("", "follower"),
+        _ if all.electing && view.servers.iter().all(|server| server.status != ServerStatus::Up) => {
+            ("alert", "no server left")
+        }
         _ if all.electing => ("alert", "failing over"),
         _ if all.waits_for_operator => ("alert", "needs operator"),
         [only] => return ("alert", format!("suspects {only}")),

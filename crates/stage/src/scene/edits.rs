@@ -1,7 +1,7 @@
 //! Edits on their way, and the changes that each server has applied or ignored.
 
 use replicarium_engine::replication::{Describe as _, Edit, Property};
-use replicarium_engine::sim::{FileId, MessageId, NodeId, OperationId, ServerId};
+use replicarium_engine::sim::{Content, FileId, MessageId, NodeId, OperationId, ServerId};
 use replicarium_engine::world::{Event, EventKind, MessageKind, MessageView, View};
 use replicarium_session::{Session, Subject};
 
@@ -12,6 +12,7 @@ use super::{DUPLICATE, Scene};
 use crate::contents::{LABEL_CHARACTERS, edit_label, short_text};
 use crate::excerpt::{Excerpt, recent_contents};
 use crate::painter::LABELS_LIMIT;
+use crate::reply::Reply;
 use crate::words::shortened;
 
 /// A message with more edits is labelled with their number.
@@ -25,9 +26,22 @@ fn delta_label(session: &Session, file: FileId, write: OperationId) -> Option<St
     session.edit_of(write).or(session.increment_of(file, write).map(Edit::Increment).as_ref()).map(edit_label)
 }
 
-/// What requests and updates carry. Only the servers of a CRDT send each other edits.
+fn quoted(content: &Content, file: FileId, session: &Session, view: &View) -> Option<String> {
+    let excerpt = Excerpt::of(content, &recent_contents(file, session, view))?;
+    Some(format!("“{}”", excerpt.within(LABEL_CHARACTERS)))
+}
+
+pub(super) fn replies(session: &Session, view: &View) -> Vec<(MessageId, Reply)> {
+    let answers = view.messages.iter().filter(|message| message.kind == MessageKind::Answer).take(LABELS_LIMIT);
+    answers.filter_map(|message| Some((message.id, Reply::of(message, session, view)?))).collect()
+}
+
+/// What requests, updates and replies carry. Only the servers of a CRDT send each other edits.
 pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String)> {
     let payload = |message: &MessageView| {
+        if let Some(Reply::Contents(file, content)) = Reply::of(message, session, view) {
+            return quoted(&content, file, session, view);
+        }
         if !matches!(message.kind, MessageKind::Request | MessageKind::Update) {
             return None;
         }
@@ -38,8 +52,7 @@ pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String
             if as_edit && let Some(edit) = session.edit_of(write) {
                 return Some(edit_label(edit));
             }
-            let excerpt = Excerpt::of(session.written_by(write)?, &recent_contents(file, session, view))?;
-            Some(format!("“{}”", excerpt.within(LABEL_CHARACTERS)))
+            quoted(session.written_by(write)?, file, session, view)
         };
         match writes[..] {
             [write] if matches!(message.from, NodeId::Client(_)) => {
@@ -58,7 +71,7 @@ pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String
     };
     view.messages
         .iter()
-        .filter(|message| message.file.is_some())
+        .filter(|message| message.file.is_some() || message.kind == MessageKind::Answer)
         .take(LABELS_LIMIT)
         .filter_map(|message| Some((message.id, payload(message)?)))
         .collect()

@@ -45,11 +45,11 @@ pub(super) fn mark(chip: &mut Chip, server: ServerId, session: &Session) {
             chip.remark = Some(format!("{text} lost"));
             return;
         }
-        chip.anomaly = Some(match () {
-            () if lost.deletes => "deletion lost".to_owned(),
-            // After a failover, another write may have the same version.
-            () if chip.versions.contains(&lost.version.0) => "a write lost".to_owned(),
-            () => format!("{} lost", lost.version),
+        chip.anomaly = Some(match change_label(session, lost.operation, false, LOST_CHARACTERS) {
+            _ if lost.deletes => "deletion lost".to_owned(),
+            // A text that is cut could be taken for the one that the copy has.
+            Some(text) if !text.contains('…') => format!("{text} lost"),
+            _ => "a write lost".to_owned(),
         });
     }
 }

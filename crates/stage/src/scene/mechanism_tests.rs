@@ -66,7 +66,7 @@ fn only_the_site_that_repeats_an_increment_is_marked_and_every_such_client_is() 
 #[test]
 fn a_doomed_write_is_lost_only_once_it_is_discarded() {
     assert_eq!(marks(&story(&at("github-2018", 1_300))), ["diverged", ""]);
-    assert_eq!(marks(&story(&at("github-2018", 3_000))), ["v2 lost"; 2]);
+    assert_eq!(marks(&story(&at("github-2018", 3_000))), ["“#1, #2” lost"; 2]);
     let scene = story(&at("sites-lost-update", 420));
     assert_eq!(marks(&scene), ["will be lost", ""]);
     assert_eq!(scene.clients[0].outcome.as_ref().unwrap().status, "ok, but will be lost");

@@ -55,6 +55,9 @@ pub use self::waiting::{Queue, Waiting, first_queued_write};
 pub use self::zones::Zone;
 pub use crate::contents::{change_label, short_text};
 use crate::logs::Logs;
+use crate::reply::Reply;
+use crate::requests::Strip;
+use crate::service_queue::ServiceQueue;
 use crate::words::client_name;
 
 /// The most client boxes. The last one also represents all further clients.
@@ -99,6 +102,12 @@ pub struct Scene {
     pub partitions: Vec<Partition>,
     /// The edits and short texts that messages carry.
     pub payloads: Vec<(MessageId, String)>,
+    /// What the replies in flight say.
+    pub replies: Vec<(MessageId, Reply)>,
+    /// The clients' latest requests, if the run is about time.
+    pub requests: Option<Strip>,
+    /// What waits at the servers that are busy.
+    pub queues: Vec<ServiceQueue>,
     /// What nodes have just done, or can't do, where their cards don't show it.
     pub annotations: Vec<Annotation>,
     /// Which server waits for what.
@@ -157,6 +166,9 @@ impl Scene {
             links: Vec::new(),
             partitions: if is_crowd { Vec::new() } else { partition::partitions(view) },
             payloads: edits::payloads(session, view),
+            replies: if is_crowd { Vec::new() } else { edits::replies(session, view) },
+            requests: Strip::of(session, view),
+            queues: if is_crowd { Vec::new() } else { ServiceQueue::all(session, view) },
             annotations: Vec::new(),
             waiting: if is_crowd {
                 None
@@ -247,6 +259,7 @@ impl Scene {
     /// Leaves open which results are wrong, for a reader who is asked just that.
     pub fn hide_anomalies(&mut self) {
         self.annotations.clear();
+        self.requests.iter_mut().for_each(Strip::hide_anomalies);
         // A caption reports a loss anyway, and a doomed copy must not look healthy beside it.
         for chip in self.cards.iter_mut().flat_map(|card| &mut card.chips) {
             chip.anomaly.take_if(|_| chip.is_wrong_value);
@@ -264,6 +277,7 @@ impl Scene {
     pub fn hide_roles(&mut self) {
         self.panels.retain(|panel| !panel.shows_roles());
         self.annotations.clear();
+        self.cards.iter_mut().for_each(|card| card.countdown = None);
         for card in self.cards.iter_mut().filter(|card| card.status == ServerStatus::Up) {
             card.role = "";
             card.is_leader = false;
@@ -315,7 +329,7 @@ fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, n
             ends.contains(&NodeId::Client(id)) && ends.iter().any(|end| matches!(end, NodeId::Server(_)))
         });
         let has_own_box = others == 0 || index == 0;
-        let outcome = if has_own_box { Outcome::of(id, session, view, detail) } else { None };
+        let outcome = if has_own_box { Outcome::of(id, session, view, detail.is_full) } else { None };
         let has_one_server = has_own_box && matches!(topology, Topology::Fan | Topology::Ring);
         let uses = if has_one_server {
             links::used_server(id, session, view)

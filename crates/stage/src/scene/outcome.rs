@@ -1,21 +1,24 @@
 //! The result of a client's last operation, and any anomaly in it.
 
-use replicarium_engine::replication::Version;
-use replicarium_engine::sim::{ClientId, FileId, OperationId, Span};
+use replicarium_engine::replication::{Importance, Version};
+use replicarium_engine::sim::{ClientId, FileId, OperationId, ServerId, Span};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{OperationKind, OperationView, OutcomeView, View};
+use replicarium_engine::world::{Event, EventKind, OperationKind, OperationView, OutcomeView, View};
 use replicarium_session::{Anomaly, Session};
 
-use super::detail::Detail;
 use super::loss;
 use crate::contents::{edit_label, short_text};
-use crate::words::{short_name, shortened};
+use crate::reply::answered_by;
+use crate::words::{operation_noun, short_name, shortened};
 
 /// Under a workload, an operation counts as waiting only after this long. Otherwise no result would stay in sight.
 const NOTICEABLE_WAIT: Span = Span::from_millis(150);
 /// The number of writes that are searched for an earlier loss. Only files with a lost write count.
 const WRITES_LIMIT: usize = 20;
 const VALUE_CHARACTERS: usize = 26;
+
+/// A fault this soon after "write ok" puts that promise to the test, so the result stays.
+const JUST_ACKNOWLEDGED: Span = Span::from_millis(300);
 
 /// A write can be repeated more than once.
 pub(super) const APPLIED_AGAIN: &str = "applied again";
@@ -31,6 +34,8 @@ pub struct Outcome {
     pub tone: &'static str,
     /// An earlier write of the same client that is lost or doomed.
     pub earlier_loss: Option<String>,
+    /// The servers that have answered a read, and any others that ended at the same moment.
+    pub read_from: Vec<ServerId>,
     /// Whether that write is only doomed so far.
     pub(crate) is_earlier_loss_pending: bool,
     pub(super) operation: OperationId,
@@ -45,11 +50,13 @@ pub(super) fn lost_files(view: &View) -> Vec<FileId> {
 }
 
 impl Outcome {
-    /// The outcome of a client's last operation since the start of the run.
-    pub(super) fn of(client: ClientId, session: &Session, view: &View, detail: Detail) -> Option<Self> {
+    /// The outcome of a client's last operation since the start of the run, unless it is outdated. If the client
+    /// `is_busy`, an operation that has only just begun doesn't count.
+    #[must_use]
+    pub fn of(client: ClientId, session: &Session, view: &View, is_busy: bool) -> Option<Self> {
         let own = || view.operations.iter().rev().filter(|one| one.client == client && one.started >= session.start());
         let settings = session.settings().clients.get(usize::from(client.0).wrapping_sub(1));
-        let is_busy = detail.is_full || settings.is_some_and(|settings| settings.workload.is_some());
+        let is_busy = is_busy || settings.is_some_and(|settings| settings.workload.is_some());
         let counts =
             |one: &&OperationView| one.ended.is_some() || !is_busy || view.now.since(one.started) >= NOTICEABLE_WAIT;
         // A response stays in sight if the next request leaves at the same moment.
@@ -78,12 +85,17 @@ impl Outcome {
             }
             None => status(last, anomaly),
         };
+        if earlier.is_none() && is_outdated(last, anomaly, session, view) {
+            return None;
+        }
+        let reads = own().filter(|one| one.kind == OperationKind::Read && one.ended == last.ended);
         let version = if let OutcomeView::Ok { version, .. } = last.outcome { version } else { None };
         Some(Self {
             subject: subject(last, session),
             status,
             tone,
             reported_status,
+            read_from: reads.filter_map(|read| answered_by(read, session)).collect(),
             operation: last.id,
             is_earlier_loss_pending: earlier.and_then(pending).is_some(),
             earlier_loss: earlier.map(|write| {
@@ -101,6 +113,43 @@ impl Outcome {
             },
         })
     }
+}
+
+/// Whether the cluster has changed so much that the result would mislead. What is lost stays lost.
+fn is_outdated(operation: &OperationView, anomaly: Option<Anomaly>, session: &Session, view: &View) -> bool {
+    let Some(ended) = operation.ended else { return false };
+    let since = || session.events().incidents().iter().rev().take_while(|event| event.at > ended);
+    let is_overwritten = || {
+        let mut changes =
+            view.operations.iter().filter(|one| one.file == operation.file && one.kind != OperationKind::Read);
+        changes.any(|one| one.started > ended && matches!(one.outcome, OutcomeView::Ok { .. }))
+    };
+    match (operation.kind, &operation.outcome, anomaly) {
+        (OperationKind::Write | OperationKind::Delete, OutcomeView::Unknown, _) => false,
+        (_, OutcomeView::Refused(_) | OutcomeView::Unknown, _) => since().any(is_recovery),
+        (OperationKind::Read, _, None) => since().any(is_fault) || is_overwritten(),
+        (OperationKind::Call, ..) => since().any(is_fault),
+        (_, _, None) => since().any(|event| is_fault(event) && event.at >= ended + JUST_ACKNOWLEDGED),
+        (_, _, Some(_)) => false,
+    }
+}
+
+fn is_fault(event: &Event) -> bool {
+    let is_detection = matches!(event.kind, EventKind::Suspected { .. } | EventKind::RotFound { .. });
+    event.importance() == Importance::Fault && !is_detection
+}
+
+fn is_recovery(event: &Event) -> bool {
+    matches!(
+        event.kind,
+        EventKind::ServerRestarted { .. }
+            | EventKind::ServerResumed { .. }
+            | EventKind::ZoneReturned { .. }
+            | EventKind::LinkHealed { .. }
+            | EventKind::AllHealed
+            | EventKind::RotRepaired { .. }
+            | EventKind::RestoreFinished { .. }
+    )
 }
 
 /// Whether a read found nothing because its file is lost. It then returned no old value that could be called stale.
@@ -129,11 +178,12 @@ fn subject(operation: &OperationView, session: &Session) -> String {
 }
 
 fn status(operation: &OperationView, anomaly: Option<Anomaly>) -> (String, &'static str) {
-    let (noun, doing) = match operation.kind {
-        OperationKind::Write => ("write", "writing"),
-        OperationKind::Read => ("read", "reading"),
-        OperationKind::Delete => ("deletion", "deleting"),
-        OperationKind::Call => ("call", "calling"),
+    let noun = operation_noun(operation.kind);
+    let doing = match operation.kind {
+        OperationKind::Write => "writing",
+        OperationKind::Read => "reading",
+        OperationKind::Delete => "deleting",
+        OperationKind::Call => "calling",
     };
     match (&operation.outcome, anomaly) {
         (OutcomeView::Pending, _) => (doing.to_owned(), "waiting"),

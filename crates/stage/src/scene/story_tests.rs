@@ -82,7 +82,7 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
         faults.extend(drawn_as_good(session, scene).map(|fault| format!("{place}: {fault}")));
         for stage in STAGES {
             let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
-            let callouts = layout.callouts(scene, None, &layout.walls(scene));
+            let callouts = layout.callouts(scene, &[], &layout.walls(scene));
             let outcomes = scene.clients.iter().filter(|client| client.outcome.is_some() && scene.rebuilt.is_none());
             if outcomes.count() > callouts.len() && scene.topology != Topology::Crowd {
                 faults.push(format!("{place} has no room for a result on {stage:?}"));
@@ -274,7 +274,7 @@ fn only_sites_that_can_no_longer_agree_are_marked_as_diverged() {
 fn a_narrow_result_takes_a_second_line_where_there_is_room() {
     let scene = story(&at("sites-lost-update", 900));
     let layout = Layout::new(&Input::of(&scene, STAGES[2], &Adjustments::default()));
-    let callouts = layout.callouts(&scene, None, &layout.walls(&scene));
+    let callouts = layout.callouts(&scene, &[], &layout.walls(&scene));
     assert!(callouts[0].subject == crate::layout::Subject::Wrapped && callouts[0].rect.height > 35.0);
 }
 

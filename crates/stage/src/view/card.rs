@@ -117,6 +117,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
             if !notes.is_empty() && !matches!(node.style, Style::Box | Style::Cell) {
                 { note(&notes, type_size, note_width) }
             }
+            { for card.countdown.iter().map(|countdown| countdown.draw(id)) }
         </div>
     }
 }

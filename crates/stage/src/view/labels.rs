@@ -12,6 +12,7 @@ use crate::excerpt::Excerpt;
 use crate::geometry::{Rect, Route};
 use crate::layout::Layout;
 use crate::painter::{Extent, Surface};
+use crate::reply::{OK, Reply};
 use crate::scene::{Scene, Topology};
 use crate::words::{short_name, text_width};
 
@@ -29,23 +30,16 @@ impl<'a> Labelled<'a> {
         Self { layout, scene, view, notes }
     }
 
-    /// The short text that an update or the reply to a read carries.
+    fn reply(&self, message: &MessageView) -> Option<&Reply> {
+        self.scene.replies.iter().find(|(id, _)| *id == message.id).map(|(_, reply)| reply)
+    }
+
+    /// The short text that an update carries.
     fn text(&self, message: &MessageView) -> Option<&Excerpt> {
         match (message.kind, message.from) {
             // The value of a CRDT stays on its server.
             (MessageKind::Update, NodeId::Server(server)) if self.scene.protocol.data_type().is_none() => {
                 self.text_on(server, message.file?, &message.label)
-            }
-            (MessageKind::Answer, NodeId::Server(server)) => {
-                // A reply doesn't name its file, so it has a text only if its client waits for just one read.
-                let operations = self.view.operations.iter();
-                let mut pending =
-                    operations.filter(|one| NodeId::Client(one.client) == message.to && one.ended.is_none());
-                let read = pending.next().filter(|one| one.kind == OperationKind::Read && pending.next().is_none())?;
-                // The reply has all siblings, and not just the one that its label names.
-                let mut chips = self.scene.cards.iter().filter(|card| card.id == server).flat_map(|card| &card.chips);
-                let has_siblings = chips.any(|chip| chip.file == read.file && chip.versions.len() > 1);
-                if has_siblings { None } else { self.text_on(server, read.file, &message.label) }
             }
             _ => None,
         }
@@ -80,6 +74,11 @@ impl Surface for Labelled<'_> {
     }
 
     fn label<'a>(&self, message: &'a MessageView) -> Cow<'a, str> {
+        match self.reply(message) {
+            Some(Reply::Ok) => return OK.into(),
+            Some(Reply::Other(words)) => return (*words).into(),
+            Some(Reply::Contents(..)) | None => {}
+        }
         if message.file.is_none() && message.label.is_empty() && message.kind != MessageKind::FullCopy {
             return if message.kind == MessageKind::Ack { "ack" } else { "" }.into();
         }
@@ -126,7 +125,6 @@ impl Surface for Labelled<'_> {
             MessageKind::Update if is_short || name.is_empty() => version.into(),
             MessageKind::Update => format!("{name} {version}").into(),
             MessageKind::Ack => format!("ack {version}").trim_end().to_owned().into(),
-            MessageKind::Answer if verb == "write" && !version.is_empty() => format!("ok {version}").into(),
             MessageKind::FullCopy if version.is_empty() && self.scene.focus.is_some() => "copy".into(),
             MessageKind::FullCopy if version.is_empty() => "all files".into(),
             _ => version.into(),
@@ -135,6 +133,10 @@ impl Surface for Labelled<'_> {
 
     fn contents(&self, message: &MessageView) -> Option<&str> {
         self.scene.payloads.iter().find(|(id, _)| *id == message.id).map(|(_, text)| text.as_str())
+    }
+
+    fn file(&self, message: &MessageView) -> Option<FileId> {
+        if let Some(Reply::Contents(file, _)) = self.reply(message) { Some(*file) } else { message.file }
     }
 
     fn symbol_size(&self) -> f64 {

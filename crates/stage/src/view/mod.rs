@@ -32,6 +32,7 @@ use crate::flight::Flight;
 use crate::geometry::{Point, Rect};
 use crate::layout::{Adjustments, Input, Layout, LinkMark};
 use crate::painter::Painter;
+use crate::progress;
 use crate::scene::{Card, Scene};
 use crate::shapes::Palette;
 use crate::size::SizeObserver;
@@ -43,7 +44,9 @@ pub const STYLES: [&str; 3] = [
         include_str!("symbols.css"),
         include_str!("stage.css"),
         include_str!("values.css"),
-        include_str!("panels.css")
+        include_str!("panels.css"),
+        include_str!("waits.css"),
+        include_str!("../requests/strip.css")
     ),
     include_str!("quorums.css"),
     crate::logs::STYLES,
@@ -114,9 +117,11 @@ impl Stage {
         let drawing = self.layout().map(|layout| {
             let waiting = layout.waiting(scene);
             let walls = controls.diagrams.map(|diagrams| (diagrams.walls)(layout, scene)).unwrap_or_default();
-            let callouts = layout.callouts(scene, waiting.map(|place| place.rect), &walls);
-            let mut reserved: Vec<Rect> = callouts.iter().map(|callout| callout.rect).collect();
-            reserved.extend(waiting.map(|place| place.rect));
+            let mut reserved: Vec<Rect> = waiting.iter().map(|place| place.rect).collect();
+            let queues = layout.queues(scene, &reserved);
+            reserved.extend(queues.iter().map(|place| place.rect));
+            let callouts = layout.callouts(scene, &reserved, &walls);
+            reserved.extend(callouts.iter().map(|callout| callout.rect));
             let marks = layout.link_marks(scene, &reserved);
             reserved.extend(marks.iter().map(LinkMark::rect));
             let diagrams = controls.diagrams.map(|diagrams| (diagrams.draw)(scene, layout, &mut reserved, &walls));
@@ -138,6 +143,7 @@ impl Stage {
                     <div>{ diagrams }</div>
                     <div>{ outcomes::draw(scene, &callouts) }</div>
                     { waiting.unwrap_or_default() }
+                    <div>{ for queues.iter().map(waiting::service_queue) }</div>
                     { controls.overlay.clone() }
                 </div>
             }
@@ -221,6 +227,10 @@ impl Stage {
 
     /// Draws the messages and the election timers as they are now.
     pub fn paint(&mut self, scene: &Scene, view: &View, traffic: Traffic<'_>) {
+        // The strip of requests stands beside the stage.
+        if let Some(parent) = self.element().and_then(|room| room.parent_element()) {
+            progress::advance(&parent, traffic.now);
+        }
         let (Some(canvas), Some((_, layout))) = (self.canvas.cast(), &self.layout) else { return };
         self.painter.paint(&canvas, &Labelled::new(layout, scene, view, self.notes.borrow()), traffic);
         if layout.logs.is_some()

@@ -1,10 +1,10 @@
-//! A primary's queue, and the note on what it waits for.
+//! The servers' queues, and the note on what a primary waits for.
 
 use yew::prelude::*;
 
 use super::placed::data_box;
 use crate::hue::hue_index;
-use crate::layout::WaitingPlace;
+use crate::layout::{QueuePlace, WaitingPlace};
 use crate::scene::{Queue, Waiting};
 
 pub(super) fn draw(waiting: &Waiting, place: WaitingPlace) -> Html {
@@ -13,6 +13,12 @@ pub(super) fn draw(waiting: &Waiting, place: WaitingPlace) -> Html {
             if place.has_queue { { for waiting.queue.iter().map(queue) } }
             if place.has_text { <span>{ waiting.text.clone() }</span> }
         </div>
+    }
+}
+
+pub(super) fn service_queue(QueuePlace { queue, rect, is_below }: &QueuePlace<'_>) -> Html {
+    html! {
+        <div key={queue.server.0} class={classes!("queue-place", is_below.then_some("is-below"))} data-box={data_box(*rect)}>{ queue.draw() }</div>
     }
 }
 

@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, ServerId, Span};
-use replicarium_engine::world::{EventKind, MAIN_GROUP, OperationKind, OperationView, OutcomeView, ServerStatus, View};
+use replicarium_engine::world::{EventKind, MAIN_GROUP, ServerStatus, View};
 use replicarium_scenario::StagePart;
 use replicarium_session::Session;
 
@@ -28,9 +28,6 @@ pub use self::settings::Settings;
 pub use self::vectors::{Tally, Vectors};
 use crate::words::short_name;
 
-/// The number of recent operations whose latency is shown.
-pub(crate) const LATENCIES_LIMIT: usize = 10;
-
 /// The height of a row of the timeline, and of a setting.
 pub(crate) const ROW_HEIGHT: f64 = 16.0;
 
@@ -39,8 +36,6 @@ pub(crate) const ROW_HEIGHT: f64 = 16.0;
 pub enum Panel {
     /// The consistent-hash ring.
     HashRing(HashRing),
-    /// The last operations, oldest first.
-    Latencies(Vec<Latency>),
     /// The servers that serve reads under a lease, or did until it expired.
     Leases(Vec<Lease>),
     /// The fullest window; none while no server takes writes.
@@ -59,16 +54,6 @@ pub enum Panel {
     Chart(Rc<str>),
     /// The scenario's settings.
     Settings(Settings),
-}
-
-/// How long a client waited for an operation, or has been waiting.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "the names say it")]
-pub struct Latency {
-    pub kind: OperationKind,
-    pub span: Span,
-    /// `ok`, `pending` or `failed`.
-    pub state: &'static str,
 }
 
 /// A read lease, as its holder's clock measures it.
@@ -121,7 +106,6 @@ impl Panel {
                     before.iter().find_map(|one| if let Self::HashRing(ring) = one { Some(ring) } else { None });
                 Some(Self::HashRing(HashRing::of(session, view, before)))
             }
-            StagePart::Latencies => Some(Self::Latencies(latencies(session, view))),
             StagePart::Lease if has_roles => Some(Self::Leases(leases(session, view))),
             StagePart::Window if session.description().has_appointed_leader() => {
                 Some(Self::Window(window(session, view)))
@@ -180,7 +164,6 @@ impl Panel {
             Self::Vectors(vectors) => {
                 (300.0, vectors.rows.iter().fold(30.0, |height, _| height + vectors.row_height()))
             }
-            Self::Latencies(_) => (290.0, 100.0),
             Self::Faults(faults) => (380.0, (0..faults.rows()).fold(37.0, |height, _| height + ROW_HEIGHT)),
             Self::Settings(settings) => (350.0, settings.lines.iter().fold(27.0, |height, _| height + ROW_HEIGHT)),
             Self::Durability(_) => (330.0, 94.0),
@@ -194,29 +177,6 @@ impl Panel {
     pub(super) fn shows_roles(&self) -> bool {
         matches!(self, Self::Leases(_) | Self::Window(_))
     }
-}
-
-fn latencies(session: &Session, view: &View) -> Vec<Latency> {
-    let latency = |operation: &OperationView| Latency {
-        kind: operation.kind,
-        span: operation.ended.unwrap_or(view.now).since(operation.started),
-        state: match operation.outcome {
-            OutcomeView::Ok { .. } => "ok",
-            OutcomeView::Pending => "pending",
-            OutcomeView::Refused(_) | OutcomeView::Unknown => "failed",
-        },
-    };
-    // The writes of the initial files are no part of the story.
-    let shown = view.operations.iter().rev().filter(|operation| operation.started >= session.start());
-    // In a backlog all the newest operations are pending, and only the finished ones show how long it takes.
-    let mut pending = 0;
-    let shown = shown.filter(|operation| {
-        pending += usize::from(operation.ended.is_none());
-        operation.ended.is_some() || pending <= LATENCIES_LIMIT / 3
-    });
-    let mut all: Vec<Latency> = shown.take(LATENCIES_LIMIT).map(latency).collect();
-    all.reverse();
-    all
 }
 
 fn leases(session: &Session, view: &View) -> Vec<Lease> {

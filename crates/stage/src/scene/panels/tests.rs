@@ -86,17 +86,6 @@ fn the_copies_of_a_killed_server_are_gone_and_then_replaced() {
 }
 
 #[test]
-fn latencies_are_those_of_the_last_operations() {
-    assert_eq!(panel(&at("chain", 0)), Panel::Latencies(Vec::new()));
-    let session = at("slow-disk", 4_000);
-    let Panel::Latencies(all) = panel(&session) else { panic!("no latencies") };
-    let view = session.view();
-    let last = view.operations.last().expect("a write");
-    assert_eq!(all.last().map(|one| one.span), last.ended.map(|ended| ended.since(last.started)));
-    assert!(all[all.len() - 1].span > all[0].span + Span::from_millis(20), "{all:?}");
-}
-
-#[test]
 fn a_slow_clock_leaves_two_servers_with_a_lease() {
     let holders = |milliseconds| {
         let Panel::Leases(all) = panel(&at("skewed-lease", milliseconds)) else { panic!("no leases") };
@@ -149,7 +138,7 @@ fn a_part_that_the_protocol_lacks_or_that_is_listed_twice_adds_no_panel() {
     let session = run(
         "show = [\"lease\", \"updates in flight\", \"in-sync set\", \"latencies\", \"latencies\"]\nprotocol.name = \"quorum\"",
     );
-    assert_eq!(story(&session).panels, [Panel::Latencies(Vec::new())]);
+    assert_eq!(story(&session).panels, []);
 }
 
 #[test]

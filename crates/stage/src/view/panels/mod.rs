@@ -7,7 +7,7 @@ mod vectors;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::{BackupStatus, OperationKind};
+use replicarium_engine::world::BackupStatus;
 use yew::prelude::*;
 
 use super::placed::data_box;
@@ -15,9 +15,7 @@ use crate::flight::ratio;
 use crate::geometry::{Point, Rect, px};
 use crate::hue::hue_index;
 use crate::layout::number;
-use crate::scene::panels::{
-    Backup, InSync, LATENCIES_LIMIT, Latency, Lease, Panel, ROW_HEIGHT, Settings, Update, Window,
-};
+use crate::scene::panels::{Backup, InSync, Lease, Panel, ROW_HEIGHT, Settings, Update, Window};
 use crate::words::{list, seconds};
 
 const LEFT: f64 = 10.0;
@@ -85,7 +83,6 @@ pub(super) fn draw(panel: &Panel, area: Rect, names: &Names) -> Html {
     drawing.rect("frame", Rect { x: 0.5, y: 0.5, width: width - 1.0, height: height - 1.0 });
     let (slug, ()) = match panel {
         Panel::HashRing(ring) => ("hash-ring", hash_ring::draw(&mut drawing, ring, names)),
-        Panel::Latencies(all) => ("latencies", latencies(&mut drawing, all)),
         Panel::Leases(all) => ("leases", leases(&mut drawing, all, names)),
         Panel::Window(one) => ("updates-in-flight", window(&mut drawing, one.as_ref(), names)),
         Panel::Backup(one) => ("backup", backup(&mut drawing, one)),
@@ -135,46 +132,6 @@ fn backup(drawing: &mut Drawing, Backup { title, status, summary, files, more }:
             &label,
         );
         drawing.description.push(label);
-    }
-}
-
-/// Fast operations have short bars, so that two runs can be compared.
-const SHORTEST_SCALE_US: u64 = 100_000;
-
-fn latencies(drawing: &mut Drawing, all: &[Latency]) {
-    let longest = all.iter().map(|one| one.span.as_micros()).max().unwrap_or(0);
-    // A column has room for three digits.
-    let (unit, unit_us) = if longest < 999_500 { ("ms", 1_000) } else { ("s", 1_000_000) };
-    drawing.title(format!("Latency in {unit}"), "newest on the right".to_owned());
-    if all.is_empty() {
-        drawing.placeholder("No operations yet");
-    }
-    let pitch = (WIDTH / number(all.len())).clamp(WIDTH / number(LATENCIES_LIMIT), 45.0);
-    for (index, one) in all.iter().enumerate() {
-        let tenths = (one.span.as_micros() * 10 + unit_us / 2) / unit_us;
-        let value =
-            if tenths < 100 { format!("{}.{}", tenths / 10, tenths % 10) } else { ((tenths + 5) / 10).to_string() };
-        let kind = match one.kind {
-            OperationKind::Write => "write",
-            OperationKind::Read => "read",
-            OperationKind::Delete => "delete",
-            OperationKind::Call => "call",
-        };
-        let x = LEFT + pitch * number(index);
-        let height = (46.0 * ratio(one.span.as_micros(), longest.max(SHORTEST_SCALE_US))).max(2.0);
-        drawing.rect(
-            &format!("bar {kind} {}", one.state),
-            Rect { x: x + 3.0, y: 82.0 - height, width: pitch - 6.0, height },
-        );
-        drawing.description.push(format!("{kind}: {value} {unit}, {}", one.state));
-        drawing.text(if one.state == "ok" { "middle" } else { "middle muted" }, x + pitch / 2.0, 79.0 - height, value);
-        let label = match (one.state, pitch > 36.0) {
-            ("failed", true) => "failed".to_owned(),
-            ("failed", false) => "×".to_owned(),
-            (_, true) => kind.to_owned(),
-            (_, false) => kind[..1].to_ascii_uppercase(),
-        };
-        drawing.text("middle muted", x + pitch / 2.0, 94.0, label);
     }
 }
 

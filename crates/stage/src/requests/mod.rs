@@ -1,0 +1,183 @@
+//! The strip of requests: a bar for each of the clients' latest requests, as long as its wait.
+
+mod layout;
+#[cfg(test)]
+mod tests;
+mod view;
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{OperationKind, OperationView, OutcomeView, View};
+use replicarium_scenario::StagePart;
+use replicarium_session::{Anomaly, Session};
+
+pub use self::view::draw;
+use crate::reply::answered_by;
+use crate::scene::is_service;
+use crate::words::{operation_noun, short_name};
+
+const REQUESTS_LIMIT: usize = 20;
+/// So many requests can be shown waiting at once.
+const LANES_LIMIT: usize = 6;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum State {
+    Waiting,
+    Succeeded,
+    /// The client got a result, which is wrong in this way.
+    Wrong(&'static str),
+    Failed(&'static str),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Request {
+    start: Time,
+    /// The present, while it waits.
+    end: Time,
+    state: State,
+    kind: OperationKind,
+    file: String,
+    /// The name of the server that has answered it.
+    server: Option<String>,
+    /// Whether it has failed, or has waited so long that its client tried again.
+    is_overdue: bool,
+}
+
+/// From a request that gets no answer in time, until any request succeeds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Outage {
+    start: Time,
+    end: Time,
+    is_over: bool,
+}
+
+/// The latest requests of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Strip {
+    /// In the order of their starts. There is at least one.
+    requests: Vec<Request>,
+    is_complete: bool,
+}
+
+/// What the owner of a run knows beyond its present.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Comparison {
+    /// What is special about this run.
+    pub title: Option<String>,
+    /// The strip at the end of this run. With it, the scale stays the same while the run plays.
+    pub planned: Option<Strip>,
+    /// The run before the last change.
+    pub earlier: Option<EarlierRun>,
+}
+
+/// The strip that stays above a new one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct EarlierRun {
+    pub title: Option<String>,
+    pub strip: Strip,
+}
+
+impl Strip {
+    /// None before the first request, and unless the run is about services or its scenario shows latencies.
+    #[must_use]
+    pub fn of(session: &Session, view: &View) -> Option<Self> {
+        if !is_service(view) && !session.presentation().show.contains(&StagePart::Latencies) {
+            return None;
+        }
+        // The writes of the initial files are no part of the story.
+        let all = || view.operations.iter().filter(|operation| operation.started >= session.start());
+        let has_workload = session.settings().clients.iter().any(|client| client.workload.is_some());
+        // In a backlog all the newest requests are waiting, and only the finished ones show how long that takes.
+        let waiting_limit = if has_workload { LANES_LIMIT / 2 } else { LANES_LIMIT };
+        let mut waiting = 0;
+        let shown = all().rev().filter(|operation| {
+            waiting += usize::from(operation.ended.is_none());
+            operation.ended.is_some() || waiting <= waiting_limit
+        });
+        let mut requests: Vec<Request> =
+            shown.take(REQUESTS_LIMIT).map(|one| Request::of(one, session, view)).collect();
+        requests.reverse();
+        while most_at_once(&requests) > LANES_LIMIT {
+            requests.remove(0);
+        }
+        let is_complete = requests.len() == all().count();
+        (!requests.is_empty()).then_some(Self { requests, is_complete })
+    }
+
+    /// Leaves open which results are wrong.
+    pub(crate) fn hide_anomalies(&mut self) {
+        for request in self.requests.iter_mut().filter(|request| matches!(request.state, State::Wrong(_))) {
+            request.state = State::Succeeded;
+        }
+    }
+
+    /// A single slow request is no outage, since the next one may be answered at once.
+    fn outages(&self) -> Vec<Outage> {
+        let mut outages: Vec<Outage> = Vec::new();
+        for first in self.requests.iter().filter(|request| request.is_overdue) {
+            if outages.last().is_some_and(|last| first.start < last.end || !last.is_over) {
+                continue;
+            }
+            let answers = self.requests.iter().filter(|other| other.is_answered()).map(|other| other.end);
+            let next_answer = answers.filter(|end| *end > first.start).min();
+            let end = next_answer.unwrap_or_else(|| self.end());
+            let affected =
+                self.requests.iter().filter(|other| other.is_overdue && (first.start..end).contains(&other.start));
+            if affected.count() > 1 {
+                outages.push(Outage { start: first.start, end, is_over: next_answer.is_some() });
+            }
+        }
+        outages
+    }
+
+    fn end(&self) -> Time {
+        self.requests.iter().map(|request| request.end).max().unwrap_or(Time::ZERO)
+    }
+
+    /// What tells a request from the others, if they aren't all alike.
+    fn subject(&self, request: &Request) -> Option<String> {
+        let kind = self.requests.iter().any(|other| other.kind != request.kind).then(|| operation_noun(request.kind));
+        let file = self.requests.iter().any(|other| other.file != request.file).then_some(request.file.as_str());
+        kind.or(file).map(str::to_owned)
+    }
+}
+
+impl Request {
+    fn of(operation: &OperationView, session: &Session, view: &View) -> Self {
+        let state = match (&operation.outcome, session.anomaly(operation)) {
+            (OutcomeView::Pending, _) => State::Waiting,
+            (OutcomeView::Refused(_), _) => State::Failed("failed"),
+            (OutcomeView::Unknown, _) => State::Failed("no reply"),
+            (OutcomeView::Ok { .. }, None) => State::Succeeded,
+            (_, Some(Anomaly::Stale)) => State::Wrong("stale"),
+            (_, Some(Anomaly::Corrupt)) => State::Wrong("corrupt"),
+            (_, Some(Anomaly::AppliedTwice)) => State::Wrong("applied again"),
+            (_, Some(_)) => State::Wrong("lost"),
+        };
+        let end = operation.ended.unwrap_or(view.now);
+        let client = session.settings().clients.get(usize::from(operation.client.0).wrapping_sub(1));
+        let is_late = client.is_some_and(|client| end.since(operation.started) >= client.attempt_time_out);
+        Self {
+            start: operation.started,
+            end,
+            state,
+            kind: operation.kind,
+            file: short_name(&operation.name),
+            server: answered_by(operation, session).map(|server| session.names().label(server)),
+            is_overdue: is_late || matches!(state, State::Failed(_)),
+        }
+    }
+
+    fn is_answered(&self) -> bool {
+        matches!(self.state, State::Succeeded | State::Wrong(_))
+    }
+
+    fn wait(&self) -> Span {
+        self.end.since(self.start)
+    }
+}
+
+fn most_at_once(requests: &[Request]) -> usize {
+    let open_at = |at: Time| requests.iter().filter(|request| (request.start..=request.end).contains(&at)).count();
+    requests.iter().map(|request| open_at(request.start)).max().unwrap_or(0)
+}
