@@ -95,7 +95,7 @@ test("in reveal.js a key moves either the figure or the deck", async () => {
   const slide = () => page.evaluate(() => globalThis.Reveal.getIndices().h);
   await page.emulateMedia({ reducedMotion: "reduce" });
   await page.getByTestId("step-next").focus();
-  for (const [key, step] of [["Space", 2], ["ArrowRight", 3]]) {
+  for (const [key, step] of [["Space", 2], ["PageUp", 1], ["PageDown", 2], ["ArrowRight", 3]]) {
     await page.keyboard.press(key);
     await atStep(page, step);
     assert.equal(await slide(), 0, key);

@@ -54,35 +54,44 @@ test("a find has its why and its remedy, is saved as a scenario, and is told in 
   await close(page);
 });
 
-test("the game starts healthy, shows the loss, and searches again with the fix", async () => {
+test("the front page attacks its own cluster on the table, and again after the fix", async () => {
   const page = await open("");
-  await page.getByTestId("write").click();
-  await page.getByTestId("file-write").click();
-  await page.getByTestId("button-S1").click();
   await page.getByTestId("all-controls").click();
   await page.getByTestId("search").click();
-  await page.getByTestId("search-watch").click(SLOW);
-  await page.locator('[data-step="1"]').waitFor();
-  assert.equal(await page.getByTestId("server-S1").getAttribute("data-status"), "up");
-  await page.getByTestId("play-all").click();
-  await page.getByTestId("fix").waitFor(SLOW);
-  await says(page.getByTestId("tally-draft.txt"), /lost/);
-  await page.getByTestId("fix").click();
+  await page.getByTestId("attack").filter({ hasText: "1. kill S1" }).waitFor(SLOW);
+  await says(page.getByTestId("caption"), /^You would lose draft\.txt, which says “Dear Ann,”/);
+  await says(page.getByTestId("server-S1"), /if killed/);
+  const fix = page.getByRole("button", { name: "Fix it and try again" });
+  await fix.waitFor(SLOW);
+  await assertAccessible(page);
+  await page.getByTestId("attack-details").click();
+  await says(page.getByTestId("search-confirmation"), /the same attack loses nothing/);
+  await page.keyboard.press("Escape");
+  await fix.click();
+  await page.getByTestId("caption").filter({ hasText: "The same attack now loses nothing" }).waitFor(SLOW);
+  await page.getByTestId("attack-end").click();
+  await says(page.getByTestId("tally-draft.txt"), /3 copies/);
+  assert.equal(await page.getByTestId("server-S1").getAttribute("data-role"), "primary");
+  await close(page);
+});
+
+test("a story's game applies a fix, shows it at work, and adopts it", async () => {
+  const page = await open("#/example/ack-none");
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await page.getByTestId("try").click();
+  await page.getByTestId("search").click();
+  await page.getByTestId("search-fix").click(SLOW);
   await page.locator('[data-testid="search-panel"][data-round="2"]').waitFor(SLOW);
-  await says(page.getByTestId("search-rounds"), /draft\.txt would be lost\.\s*1–3\s*\d+–\d+ ms[^]*3 copies/);
   await page.getByTestId("search-toggle").click();
   await page.getByTestId("search-rerun").click(SLOW);
   await page.locator('[data-step="1"]').waitFor();
-  await page.emulateMedia({ reducedMotion: "reduce" });
-  for (let step = 0; step < 9; step++) {
+  for (let step = 0; step < 12; step++) {
     await page.keyboard.press("ArrowRight");
   }
-  await page.getByTestId("fix").waitFor(SLOW);
   await says(page.getByTestId("caption"), /^No acknowledged write is lost this time/);
   await page.getByTestId("fix").click();
   await page.getByTestId("search-adopt").click();
-  await says(page.getByTestId("tally-draft.txt"), /3 copies/);
-  await page.getByTestId("tally-todo.txt").waitFor();
+  await page.getByTestId("search-panel").waitFor({ state: "detached" });
   await close(page);
 });
 

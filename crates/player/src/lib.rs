@@ -25,6 +25,7 @@ mod player;
 pub mod program;
 pub mod related;
 pub mod run;
+mod search;
 mod searched;
 mod settings;
 mod source;

@@ -21,6 +21,9 @@ const PATIENCE_MS: f64 = 2_000.0;
 /// An election timer takes this long to run down on screen.
 const TIMEOUT_MS: f64 = 2_500.0;
 
+/// A countdown or a server's work on one request takes at least this long on screen.
+const WAIT_MS: f64 = 1_200.0;
+
 /// What the pace depends on.
 #[derive(Clone, Copy)]
 pub(crate) struct PaceInput<'a> {
@@ -35,6 +38,10 @@ pub(crate) struct PaceInput<'a> {
     pub(crate) shows_heartbeats: bool,
     /// The longest election timeout that is running.
     pub(crate) timeout: Option<Span>,
+    /// The shortest countdown or service time that is drawn.
+    pub(crate) wait: Option<Span>,
+    /// The rate, if it must not vary.
+    pub(crate) steady_rate: Option<f64>,
 }
 
 /// Virtual time per time on the wall clock.
@@ -84,7 +91,9 @@ impl Pace {
             },
         };
         // It slows down at once and speeds up gradually, so that a slow link still looks slow.
-        self.rate = (self.rate * (frame_ms / doubling_ms).exp2()).min(limit).min(self.highest_rate).max(1e-5);
+        let of_wait = moment.wait.map_or(f64::INFINITY, |wait| milliseconds(wait) / WAIT_MS);
+        let rate = (self.rate * (frame_ms / doubling_ms).exp2()).min(limit).min(self.highest_rate).min(of_wait);
+        self.rate = moment.steady_rate.unwrap_or(rate).max(1e-5);
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is small and positive")]
         Span::from_micros(((self.rate * frame_ms * 1_000.0) as u64).max(1))
     }

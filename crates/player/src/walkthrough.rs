@@ -167,7 +167,9 @@ impl Walkthrough {
             else {
                 return;
             };
-            *run = Run::new(session).judged_by(run.judge());
+            let is_another_run = self.is_active() && index == from + 1 && !leaves_opening;
+            let next = Run::of_story(session, run);
+            *run = if is_another_run { next.after(run) } else { next };
         }
         let start = if is_same_run || leaves_opening { self.steps[from].at } else { Span::ZERO };
         let plays = is_animated && self.is_active() && index == from + 1 && start < step.at;

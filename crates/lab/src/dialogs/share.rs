@@ -14,6 +14,7 @@ pub(crate) fn draw(page: Page, host: Host, run: &RunSnapshot, act: &Callback<Act
         open: act.reform(Act::Share),
         close: act.reform(|()| Act::CloseDialog),
         advance: act.reform(|to| Act::Playback(PlaybackAct::ShowStep(to))),
+        pictures: Callback::from(|_| Html::default()),
     };
     html! { <Modal key={page.title()} title={page.title()} wide={page != Page::File} act={act.clone()}>{ share::draw(props) }</Modal> }
 }

@@ -34,6 +34,11 @@ pub(crate) enum Step {
     /// Restores a file, after asking if that would undo writes.
     Restore(FileId),
     TryPairs,
+    /// Searches for an attack with at most so many kills.
+    Attack(usize),
+    /// Applies the attack's fix, and repeats the attack.
+    Fix,
+    EndAttack,
     /// Sums up the guide.
     Recap,
 }

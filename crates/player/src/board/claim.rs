@@ -7,7 +7,7 @@ use replicarium_engine::text::listed;
 use replicarium_engine::world::OperationKind;
 use replicarium_stage::scene::short_text;
 
-use super::trial::Trial;
+use super::trial::{Loss, Trial};
 use crate::story::{Caption, Tone, Topic, list, short_name};
 
 /// One sentence. Files are named in full.
@@ -20,6 +20,23 @@ pub(crate) enum Claim {
     /// About the visitor's last request, which was for this file.
     Request(String, OperationKind, RequestFact),
     Cluster(ClusterFact),
+    Attack(AttackFact),
+}
+
+/// About *Try to break it*, which changes only a copy of the cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum AttackFact {
+    Searching,
+    Step {
+        label: String,
+        is_first: bool,
+    },
+    /// There is at least one loss.
+    WouldLose(Vec<Loss>),
+    /// The attack was repeated after its fix.
+    Survived,
+    /// The search's own sentence.
+    NothingFound(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -160,6 +177,7 @@ impl Claim {
             Self::Files(files, fate) => fate.sentence(files),
             Self::Request(file, kind, fact) => fact.sentence(&short_name(file), *kind),
             Self::Cluster(fact) => fact.sentence(),
+            Self::Attack(fact) => fact.sentence(),
         }
     }
 
@@ -176,13 +194,45 @@ impl Claim {
     fn tone(&self) -> Tone {
         match self {
             Self::File(_, FileFact::SurvivesUnacknowledged(_))
+            | Self::Attack(AttackFact::Survived)
             | Self::Request(.., RequestFact::Acknowledged)
             | Self::Cluster(ClusterFact::Restored(_) | ClusterFact::SurvivesAnyPair) => Tone::Good,
             Self::Files(_, Fate::Lost | Fate::WriteLost)
+            | Self::Attack(AttackFact::WouldLose(_))
             | Self::Request(.., RequestFact::Refused(_) | RequestFact::TimedOut)
             | Self::Cluster(ClusterFact::RestoreFailed | ClusterFact::WouldLose(_)) => Tone::Bad,
             Self::Files(_, Fate::Unavailable) => Tone::Strong,
             _ => Tone::Plain,
+        }
+    }
+}
+
+impl AttackFact {
+    fn sentence(&self) -> String {
+        match self {
+            Self::Searching => "Searching for a way to lose a write…".to_owned(),
+            Self::Step { label, is_first: true } => {
+                format!("The attack runs on a copy of your cluster. First: {label}.")
+            }
+            Self::Step { label, .. } => format!("Then: {label}."),
+            Self::WouldLose(losses) => {
+                let Loss { file, text, is_whole_file, is_in_backup } = &losses[0];
+                let name = short_name(file);
+                let what = match (text, is_whole_file) {
+                    (Some(text), true) => format!("{name}, which says “{text}”"),
+                    (Some(text), false) => format!("“{text}”, the latest write to {name}"),
+                    (None, true) => name,
+                    (None, false) => format!("the latest write to {name}"),
+                };
+                match losses.len() - 1 {
+                    0 if *is_in_backup => format!("Only the backup would keep {what}."),
+                    0 => format!("You would lose {what}."),
+                    1 => format!("You would lose {what}, and more in {}.", short_name(&losses[1].file)),
+                    more => format!("You would lose {what}, and more in {more} other files."),
+                }
+            }
+            Self::Survived => "The same attack now loses nothing.".to_owned(),
+            Self::NothingFound(sentence) => sentence.clone(),
         }
     }
 }
@@ -303,7 +353,7 @@ impl ClusterFact {
             }
             Self::IsFailover => "That is a failover.".to_owned(),
             Self::TryingPairs => "What if two die at once?".to_owned(),
-            Self::WouldLose(Trial { killed, lost }) => {
+            Self::WouldLose(Trial { killed, lost, .. }) => {
                 format!("Killing {} would lose {}.", listed(killed), file_names(lost))
             }
             Self::SurvivesAnyPair => "Every file survives any two kills.".to_owned(),

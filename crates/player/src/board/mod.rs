@@ -10,10 +10,12 @@ pub(crate) mod origin;
 pub(crate) mod payload;
 mod recent;
 pub(crate) mod request;
+pub(crate) mod result;
 mod roles;
 pub(crate) mod row;
 pub(crate) mod transfer;
 pub(crate) mod trial;
+pub(crate) mod wait;
 
 use std::collections::BTreeSet;
 use std::rc::Rc;

@@ -3,6 +3,7 @@
 use replicarium_engine::sim::{Content, FileId, NodeId, OperationId, Span};
 use replicarium_engine::world::{EventKind, MessageKind, MessageView, OperationKind, View};
 use replicarium_session::Session;
+use replicarium_stage::reply::Reply;
 
 use super::Board;
 use super::row::Row;
@@ -12,6 +13,8 @@ pub(crate) enum Payload {
     Content(Content),
     Deletion,
     Ack,
+    /// A server tells the client that its write has succeeded.
+    Ok,
     /// The badge of this role.
     Role(&'static str),
     /// Anything else, by its name.
@@ -46,7 +49,12 @@ impl Payload {
                 content.filter(|_| is_whole).unwrap_or(Self::Other("copy"))
             }
             MessageKind::Ack => Self::Ack,
-            MessageKind::Answer => Self::Other("answer"),
+            MessageKind::Answer => match Reply::of(message, session, view) {
+                Some(Reply::Contents(_, content)) => Self::Content(content),
+                Some(Reply::Ok) => Self::Ok,
+                Some(Reply::Other(words)) => Self::Other(words),
+                None => Self::Other("answer"),
+            },
             MessageKind::VoteRequest => Self::Other("vote request"),
             MessageKind::VoteGranted => Self::Other("vote"),
             MessageKind::VoteRefused => Self::Other("no vote"),
@@ -69,7 +77,10 @@ fn unchanged_copy(message: &MessageView, row: &Row, view: &View) -> Option<Paylo
 }
 
 /// A full copy names only its group, which often has a single file.
-pub(super) fn file_of(message: &MessageView, board: &Board, session: &Session) -> Option<FileId> {
+pub(super) fn file_of(message: &MessageView, board: &Board, session: &Session, view: &View) -> Option<FileId> {
+    if let Some(Reply::Contents(file, _)) = Reply::of(message, session, view) {
+        return Some(file);
+    }
     if message.file.is_some() || message.kind != MessageKind::FullCopy {
         return message.file;
     }

@@ -68,11 +68,11 @@ impl Transfer {
     }
 
     fn of_message(message: &MessageView, board: &Board, session: &Session, view: &View) -> Self {
-        let file = file_of(message, board, session);
+        let file = file_of(message, board, session, view);
         let row = board.rows.iter().map(AsRef::as_ref).find(|row| Some(row.file) == file);
         let payload = Payload::of_message(message, row, session, view);
         let mut from = message.from.into();
-        let mut enters_cell = payload.is_data() && !message.doomed;
+        let mut enters_cell = payload.is_data() && !message.doomed && message.kind != MessageKind::Answer;
         if message.kind == MessageKind::Request {
             let operations = session.operations_in(message.id);
             let request = view.operations.iter().rfind(|one| operations.contains(&one.id));

@@ -4,6 +4,7 @@
 //! They stay on the screen until the caption has been read, so the world can be one change ahead of its [`Picture`].
 
 pub(crate) mod announcer;
+mod attack;
 pub(crate) mod guide;
 mod motion;
 pub(crate) mod saved;
@@ -16,6 +17,7 @@ use replicarium_session::Session;
 use serde::{Deserialize, Serialize};
 
 use self::announcer::Announcer;
+use self::attack::AttackRun;
 use self::guide::headline::headline;
 use self::guide::trial_run::TrialRun;
 use self::guide::{Guide, LaterSteps, Topic};
@@ -71,6 +73,7 @@ pub(crate) struct FreePlay {
     announcer: Announcer,
     /// The world rests while this is shown. Any action or seek ends it.
     trial_run: Option<TrialRun>,
+    attack: Option<AttackRun>,
     later: Option<LaterSteps>,
     needs_save: bool,
 }
@@ -94,6 +97,7 @@ impl FreePlay {
             picture,
             announcer: Announcer::default(),
             trial_run: None,
+            attack: None,
             later: None,
             needs_save: false,
         };
@@ -150,10 +154,15 @@ impl FreePlay {
 
     fn is_trying(&self) -> bool {
         self.trial_run.as_ref().is_some_and(TrialRun::is_playing)
+            || self.attack.as_ref().is_some_and(AttackRun::is_playing)
     }
 
     /// Returns whether the picture has changed.
     fn play_trials(&mut self, frame_ms: f64) -> bool {
+        if self.attack.as_mut().is_some_and(|attack| attack.tick(frame_ms)) {
+            self.show_jump();
+            return true;
+        }
         let Some(run) = &mut self.trial_run else { return false };
         if !run.tick(frame_ms) {
             return false;
@@ -230,6 +239,7 @@ impl FreePlay {
         self.session = session;
         self.progress = progress;
         self.trial_run = None;
+        self.attack = None;
         self.announcer.restart();
         self.needs_save = true;
         self.motion.restart(&self.session);
@@ -242,6 +252,8 @@ impl FreePlay {
             self.play_trials(f64::INFINITY);
             return;
         }
+        // To skip a fix is to ask for its result.
+        let fixing = self.attack.take().filter(|attack| share >= 1.0 && !attack.is_shown());
         self.seek(self.timeline().time_at(share));
         for _ in 0..JUMPS_LIMIT {
             if share < 1.0 || self.is_over() {
@@ -249,6 +261,8 @@ impl FreePlay {
             }
             self.seek(self.motion.horizon());
         }
+        self.attack = fixing;
+        self.attack_after_fix();
     }
 
     pub(crate) fn rewind(&mut self) {
@@ -256,6 +270,7 @@ impl FreePlay {
     }
 
     fn seek(&mut self, to: Time) {
+        self.attack = None;
         self.trial_run = None;
         self.announcer.forget_earlier_results();
         self.session.seek(to);
@@ -273,13 +288,13 @@ impl FreePlay {
 
     /// Lets a frame pass. Returns whether the picture may have changed.
     pub(crate) fn tick(&mut self, frame_ms: f64) -> bool {
-        if self.trial_run.is_some() {
+        if self.trial_run.is_some() || self.shows_attack() {
             return self.play_trials(frame_ms);
         }
         let has_changed = self.motion.tick(&mut self.session, &self.picture.table, frame_ms);
         let is_new = has_changed && self.show_change();
         self.needs_save |= has_changed && self.is_over();
-        is_new
+        self.attack_after_fix() || is_new
     }
 
     /// Shows the world as it is, whether the caption has been read or not.
@@ -304,9 +319,11 @@ impl FreePlay {
         let session = &self.session;
         let view = session.view();
         let board = Board::of(session, &view);
-        let claims = match &self.trial_run {
-            Some(run) => vec![run.claim()],
-            None => headline(claims(session, &view, &board), self.progress.guide.topic, session, &board),
+        let attack = self.attack.as_ref().filter(|attack| attack.is_shown());
+        let claims = match (attack, &self.trial_run) {
+            (Some(attack), _) => attack.claims(),
+            (None, Some(run)) => vec![run.claim()],
+            (None, None) => headline(claims(session, &view, &board), self.progress.guide.topic, session, &board),
         };
         let caption = claim::caption(&claims);
         let new_caption = (caption != self.picture.caption()).then_some(&caption);
@@ -327,7 +344,8 @@ impl FreePlay {
         let loss = loss.as_ref().filter(is_lost).filter(|_| !self.undo.is_empty());
         let situation = Situation { session, view: &view, board: &board, is_at_rest, loss, rescue: rescue.as_ref() };
         guide.observe(&situation, self.later);
-        let of_trials = self.trial_run.as_ref().and_then(|run| run.advice(&situation));
+        let of_attack = self.attack.as_ref().map(AttackRun::advice);
+        let of_trials = of_attack.or_else(|| self.trial_run.as_ref()?.advice(&situation));
         let mut advice = of_trials.unwrap_or_else(|| situation.advice(|| guide.prompt(&situation, self.later)));
         // The guide says one thing at a time, and the row shows this risk.
         if guide.topic.number().is_some() && matches!(advice.claims[..], [Claim::File(_, FileFact::Exposed)]) {
@@ -339,6 +357,9 @@ impl FreePlay {
         let mut table = Table::new(session, &view, board, advice, messages);
         if let Some(run) = &self.trial_run {
             table.show_trials(run.shown());
+        }
+        if let Some(attack) = attack {
+            attack.show_in(&mut table);
         }
         let picture = Picture { claims, table, topic: guide.topic, shown_topic, is_at_rest };
         std::mem::replace(&mut self.picture, picture) != self.picture

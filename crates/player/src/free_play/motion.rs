@@ -114,6 +114,8 @@ impl Motion {
             is_following: self.is_following,
             shows_heartbeats: false,
             timeout: None,
+            wait: table.waits.iter().filter_map(|wait| wait.countdown.as_ref()?.draining_length()).min(),
+            steady_rate: None,
         };
         self.pace.limit_rate(table.rate_for_events(session).min(table.rate_for_messages()));
         let until = (now + self.pace.step(frame_ms, input)).min(self.horizon);

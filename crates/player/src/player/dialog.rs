@@ -5,6 +5,7 @@ use replicarium_engine::sim::{FileId, ServerId};
 use super::message::{Control, Message, SearchMessage};
 use crate::advice::Rescue;
 use crate::board::backup::RestorePreview;
+use crate::search::report::Report;
 use crate::searched::Searched;
 
 #[derive(Clone, Debug)]
@@ -15,6 +16,8 @@ pub(crate) enum Dialog {
     /// Why the file with this name is lost.
     Why(String),
     Search(Searched),
+    /// The details of an attack.
+    Report(Box<Report>),
     Sheet(Sheet),
 }
 

@@ -27,10 +27,27 @@ pub(crate) fn toolbar() -> [Control; 3] {
     ]
 }
 
+/// The buttons in the caption of an attack.
+pub(crate) fn attack_controls(free_play: &FreePlay) -> Vec<Control> {
+    let details =
+        free_play.attack_report().map(|_| Control::new("attack-details", "Details", FreePlayMessage::ShowReport));
+    let has_end = free_play.shows_attack() && !is_offered(free_play, &Step::EndAttack);
+    details
+        .into_iter()
+        .chain(has_end.then(|| Control::new("attack-end", "Close", FreePlayMessage::EndAttack)))
+        .collect()
+}
+
 pub(super) fn update(free_play: &mut FreePlay, message: FreePlayMessage) -> Outcome {
     match message {
         FreePlayMessage::Follow(step) => return follow(free_play, step),
         FreePlayMessage::SkipGuide => free_play.skip_guide(),
+        FreePlayMessage::EndAttack => free_play.end_attack(),
+        FreePlayMessage::ShowReport => {
+            if let Some(report) = free_play.attack_report() {
+                return Ok(Response::Show(Dialog::Report(Box::new(report.clone()))));
+            }
+        }
     }
     Ok(Response::Nothing)
 }
@@ -98,7 +115,19 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
             free_play.seek_share(1.0);
             Ok(if is_offered(free_play, &step) { Response::Start(Task::TryPairs) } else { Response::Nothing })
         }
-        Step::Recap => Ok(Response::Show(Dialog::Sheet(Sheet::Recap))),
+        Step::Attack(kills) => {
+            free_play.begin_attack(kills);
+            Ok(Response::Acted)
+        }
+        Step::Fix => free_play.fix_attack().map(|()| Response::Acted),
+        Step::EndAttack => {
+            free_play.end_attack();
+            Ok(Response::Nothing)
+        }
+        Step::Recap => {
+            free_play.skip_guide();
+            Ok(Response::Show(Dialog::Sheet(Sheet::Recap)))
+        }
     }
 }
 

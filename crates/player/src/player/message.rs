@@ -20,7 +20,7 @@ pub(crate) enum Message {
     /// A script of the figure's page has sent this, and can't answer a question.
     Scripted(Box<Self>),
 
-    /// The run that is being opened may continue.
+    /// The run that is being opened, or the search for an attack, may continue.
     Slice,
     /// The environment has changed. For example, a part of the program has arrived.
     Refresh,
@@ -75,6 +75,9 @@ pub(crate) enum FreePlayMessage {
     /// Follows the advice.
     Follow(Step),
     SkipGuide,
+    /// Opens the details of an attack.
+    ShowReport,
+    EndAttack,
 }
 
 #[derive(Clone, Debug)]

@@ -3,6 +3,7 @@
 //! Free play, a story and the search are parts with private state. The root says which of them is shown and which
 //! dialog is open, and passes each message on.
 
+mod attack;
 pub(crate) mod clicks;
 pub(crate) mod context;
 pub(crate) mod dialog;
@@ -38,6 +39,7 @@ use crate::free_play::FreePlay;
 use crate::free_play::saved::{Record, Saved};
 use crate::history::Judge;
 use crate::options::Options;
+use crate::search::attack::{Attacker, BeginAttack};
 use crate::source::Source;
 
 /// What the player knows of the browser. Each optional table of functions is None until it has been downloaded.
@@ -49,6 +51,7 @@ pub(crate) struct Environment {
     /// Begins a slice of time. The result says whether any of it is left.
     pub(crate) time_slice: fn() -> Box<dyn FnMut() -> bool>,
     pub(crate) tasks: Option<Tasks>,
+    pub(crate) begin_attack: Option<BeginAttack>,
     pub(crate) narration: Option<Narration>,
     pub(crate) make_table: Option<MakeTable>,
     pub(crate) judge: Option<Judge>,
@@ -60,6 +63,8 @@ pub(crate) struct Player {
     mode: Mode,
     dialog: Option<Dialog>,
     search: Search,
+    /// It works for the attack that free play shows.
+    attacker: Option<Box<dyn Attacker>>,
     /// The run that will replace the one that is shown.
     opener: Option<Opener>,
     /// What the visitor has asked for, until the part of the program for it has arrived.
@@ -81,6 +86,7 @@ impl Player {
             mode: Mode::Empty,
             dialog: None,
             search: Search::default(),
+            attacker: None,
             awaited: None,
             saved: Saved::Everything,
             shows_all_controls: false,
@@ -116,9 +122,8 @@ impl Player {
         self.shows_all_controls
     }
 
-    /// A story is shown in the table if its cluster began there.
     pub(crate) fn wants_story_table(&self) -> bool {
-        (self.options().table || self.search.began_in_free_play()) && self.mode.story().is_some_and(Story::fits_table)
+        self.options().table && self.mode.story().is_some_and(Story::fits_table)
     }
 
     pub(crate) fn awaits_narration(&self) -> bool {
@@ -178,6 +183,7 @@ impl Player {
         let outcome = self.ask_or_handle(message);
         self.respond(outcome);
         self.continue_after_download();
+        self.assign_attacker();
         self.refresh();
         if let Mode::FreePlay(free_play) = &mut self.mode
             && self.context.effects.iter().any(|effect| matches!(effect, Effect::Draw))
@@ -220,7 +226,7 @@ impl Player {
 
     /// The visitor's files that no undo would bring back after this message.
     fn discarded_by(&self, message: &Message) -> Vec<String> {
-        let has_way_back = matches!(self.mode, Mode::Failure(_)) || self.search.began_in_free_play();
+        let has_way_back = matches!(self.mode, Mode::Failure(_));
         if matches!(message, Message::Search(SearchMessage::LeaveFailure)) && !has_way_back {
             return Vec::new();
         }
@@ -239,7 +245,10 @@ impl Player {
             Message::Story(message) => return self.update_story(message),
             Message::Search(message) => return self.update_search(message),
             Message::Scripted(message) => return self.handle_with_notice(*message),
-            Message::Slice => self.continue_opening(),
+            Message::Slice => {
+                self.continue_opening();
+                self.continue_attack();
+            }
             Message::Refresh => {}
             Message::Visible(is_visible) => self.context.playback.is_visible = is_visible,
             Message::Speed(index) => self.context.set_speed(index),
@@ -317,8 +326,12 @@ impl Player {
     fn update_search(&mut self, message: SearchMessage) -> Outcome {
         match message {
             SearchMessage::Begin => {
-                self.dialog = self.mode.session().map(|session| self.search.begin(session));
                 self.context.report(Report::Action("search", None));
+                if let Mode::FreePlay(free_play) = &mut self.mode {
+                    free_play.begin_attack(1);
+                    return Ok(Response::Acted);
+                }
+                self.dialog = self.mode.session().map(|session| self.search.begin(session));
             }
             SearchMessage::Watch(scenario) => {
                 self.context.effects.extend(self.context.options.is_front.then_some(Effect::AddHistoryEntry));
@@ -364,6 +377,10 @@ impl Player {
     }
 
     fn request(&mut self, request: Request) -> Outcome {
+        // The table's buttons act on the real cluster.
+        if let Mode::FreePlay(free_play) = &mut self.mode {
+            free_play.end_attack();
+        }
         self.catch_up();
         if self.mode.table().is_some_and(|table| !table.board.offers(&request)) {
             return Err(free_play::OUTDATED.to_owned());

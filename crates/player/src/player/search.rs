@@ -1,4 +1,4 @@
-//! *Try to break it*: the search, and what waits while its find is watched.
+//! *Try to break it* in a story: the search, which waits while its find is watched.
 
 use std::sync::Arc;
 
@@ -7,7 +7,6 @@ use replicarium_session::{Opening, Session};
 
 use super::dialog::Dialog;
 use super::opener::{Opener, Purpose};
-use crate::free_play::FreePlay;
 use crate::searched::Searched;
 use crate::settings;
 use crate::source::Source;
@@ -16,8 +15,6 @@ use crate::source::Source;
 pub(super) struct Search {
     /// The last search. It is kept while its find is watched.
     searched: Option<Searched>,
-    /// Free play, while a run that the search has led to is shown.
-    suspended: Option<Box<FreePlay>>,
 }
 
 impl Search {
@@ -42,17 +39,5 @@ impl Search {
         let commands = searched.commands().into_iter().filter(|timed| !timed.command.is_fault()).collect();
         let opening = Opening::like(&scenario, session.seed(), commands);
         Ok(Some(Opener::with(Ok(opening), Source::Scenario(scenario, session.seed()), Purpose::Fixed)))
-    }
-
-    pub(super) fn suspend(&mut self, free_play: Box<FreePlay>) {
-        self.suspended = Some(free_play);
-    }
-
-    pub(super) fn resume(&mut self) -> Option<Box<FreePlay>> {
-        self.suspended.take()
-    }
-
-    pub(super) fn began_in_free_play(&self) -> bool {
-        self.suspended.is_some()
     }
 }

@@ -52,7 +52,7 @@ impl Player {
 
     /// If the visitor had a run before, *Undo* returns to it.
     fn show_free_play(&mut self, mut session: Session, opener: &Opener) {
-        self.leave_mode();
+        let before = self.leave_mode();
         let is_new = matches!(opener.source, Source::Scenario(..));
         if is_new {
             // The page opens on a still picture.
@@ -61,7 +61,7 @@ impl Player {
             session.advance(end);
         }
         let guide = if is_new { Guide::START } else { Guide::default() };
-        self.mode = Mode::FreePlay(if let Some(mut free_play) = self.search.resume() {
+        self.mode = Mode::FreePlay(if let Mode::FreePlay(mut free_play) = before {
             free_play.switch_to(session);
             free_play
         } else if let Purpose::First { record, .. } = &opener.purpose {
@@ -94,22 +94,15 @@ impl Player {
     }
 
     /// A dialog belongs to the run behind it. Only the form for a new file suits any run.
-    fn leave_mode(&mut self) {
+    fn leave_mode(&mut self) -> Mode {
         self.dialog.take_if(|dialog| !matches!(dialog, Dialog::NewFile));
         self.awaited = None;
-        if let Mode::FreePlay(free_play) = std::mem::take(&mut self.mode) {
-            self.search.suspend(free_play);
-        }
+        std::mem::take(&mut self.mode)
     }
 
     pub(super) fn leave_failure(&mut self) {
         self.opener.take_if(|opener| matches!(opener.purpose, Purpose::Failure));
-        if let Some(free_play) = self.search.resume() {
-            self.leave_mode();
-            self.opener = None;
-            self.mode = Mode::FreePlay(free_play);
-            self.context.playback.is_playing = true;
-        } else if matches!(self.mode, Mode::Failure(_)) {
+        if matches!(self.mode, Mode::Failure(_)) {
             self.open(Opener::new(self.context.options.source.clone(), Purpose::Return));
         }
     }

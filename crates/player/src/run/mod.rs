@@ -9,6 +9,7 @@ use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
 use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
+use replicarium_stage::requests::{Comparison, EarlierRun, Strip};
 use replicarium_stage::scene::{Detail, Scene};
 
 use crate::action::Action;
@@ -51,6 +52,7 @@ pub(crate) struct Shown {
     pub(crate) scene: Scene,
     pub(crate) tallies: Vec<Tally>,
     pub(crate) history: Option<HistoryPanel>,
+    pub(crate) comparison: Comparison,
 }
 
 /// A time that a run is moving to.
@@ -114,6 +116,14 @@ impl Run {
         Self::without(session, Hidden::default())
     }
 
+    /// Another run of the story that `other` belongs to. A variation has its title.
+    pub(crate) fn of_story(session: Session, other: &Self) -> Self {
+        let title = session.scenario().tried().map(|tried| tried.title.clone());
+        let mut run = Self::new(session).judged_by(other.judge);
+        run.shown.comparison.title = title;
+        run
+    }
+
     /// Creates a run that leaves out the `hidden` details.
     #[must_use]
     pub fn without(session: Session, hidden: Hidden) -> Self {
@@ -121,7 +131,7 @@ impl Run {
         let view = session.view();
         let scene = Scene::of(&session, &view, Detail::default(), None);
         let mut run = Self {
-            shown: Shown { scene, tallies: Vec::new(), history: None },
+            shown: Shown { scene, tallies: Vec::new(), history: None, comparison: Comparison::default() },
             messages: Vec::new(),
             caption: Caption::plain(Topic::Opening, ""),
             beat: 0,
@@ -170,8 +180,28 @@ impl Run {
         Self { table_details, ..self }
     }
 
+    /// Names the run in its strip of requests, and gives that the scale which it needs by the `end` of the run.
+    #[must_use]
+    pub fn with_plan(mut self, title: Option<&str>, end: &Session) -> Self {
+        self.shown.comparison.title = title.map(str::to_owned);
+        self.shown.comparison.planned = Strip::of(end, &end.view());
+        self
+    }
+
+    /// Keeps the strip of the run that this one replaces.
+    #[must_use]
+    pub fn after(mut self, earlier: &Self) -> Self {
+        let Comparison { title, earlier: even_earlier, .. } = &earlier.shown.comparison;
+        let own = earlier.scene().requests.clone().map(|strip| EarlierRun { title: title.clone(), strip });
+        self.shown.comparison.earlier = own.or_else(|| even_earlier.clone());
+        self
+    }
+
     /// Gives each hidden caption just enough time for a glance, because the owner shows them after all.
     pub fn narrate_briefly(&mut self) {
+        if self.is_steady() {
+            return;
+        }
         self.glance_ms = REPEATED_MS;
         self.unread_ms = self.unread_ms.max(REPEATED_MS);
     }
@@ -200,10 +230,6 @@ impl Run {
         self.judge = judge;
         self.shown.history = judge.map(|judge| judge(&self.session, &self.view, None));
         self
-    }
-
-    pub(crate) fn judge(&self) -> Option<Judge> {
-        self.judge
     }
 
     /// Sets whether the marks on wrong results are hidden.
@@ -283,10 +309,11 @@ impl Run {
         !self.scene().coordinators.is_empty()
     }
 
-    /// Whether a panel or the history shares the picture with the servers.
+    /// Whether a panel, the history or a strip of requests shares the picture with the servers.
     #[must_use]
     pub fn has_panels(&self) -> bool {
-        self.shown.history.is_some() || !(self.prefers_table || self.scene().panels.is_empty())
+        let has_strip = self.scene().requests.is_some() || self.shown.comparison.planned.is_some();
+        has_strip || self.shown.history.is_some() || !(self.prefers_table || self.scene().panels.is_empty())
     }
 
     pub(crate) fn scene(&self) -> &Scene {
@@ -360,6 +387,7 @@ impl Run {
             scene,
             tallies: view.ledger.rows.iter().map(|row| tally(row, session, view)).collect(),
             history: self.judge.map(|judge| judge(session, view, self.shown.history.take())),
+            comparison: std::mem::take(&mut self.shown.comparison),
         };
         self.keep_drawn(self.view.messages.clone());
     }

@@ -2,9 +2,12 @@
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageKind, MessageView};
+use replicarium_stage::scene::Topology;
+use replicarium_stage::service_queue::ServiceQueue;
 
 use super::{Run, Target};
-use crate::pace::PaceInput;
+use crate::board::origin::has_workload;
+use crate::pace::{PaceInput, milliseconds};
 use crate::story::{QUIET, Topic};
 
 /// A run moves to a step this much faster than it is narrated, at first.
@@ -15,6 +18,9 @@ const HURRY_DOUBLING_MS: f64 = 800.0;
 const HURRY_MS_LIMIT: f64 = 4_000.0;
 /// A failover or a backup on the table is not hurried further, and only this share of its time counts towards the limit.
 const WATCHED_SHARE: f64 = 0.25;
+
+/// A whole scenario about a service takes this long on screen.
+const STREAM_MS: f64 = 14_000.0;
 
 impl Run {
     /// Advances by one frame, at the usual speed.
@@ -37,16 +43,33 @@ impl Run {
             let now = self.session.now();
             let is_following = self.narrator.is_following();
             let timeout = self.scene().timers.iter().map(|(_, timer)| timer.expires.since(timer.set)).max();
+            let steady_rate = self.is_steady().then(|| milliseconds(self.session.scenario().until) / STREAM_MS);
+            let wait = self.shortest_wait();
             let messages = &self.messages;
             let unread_ms = self.unread_ms;
             let shows_heartbeats = self.shows_heartbeats();
-            let moment = PaceInput { now, messages, unread_ms, is_following, shows_heartbeats, timeout };
+            let moment =
+                PaceInput { now, messages, unread_ms, is_following, shows_heartbeats, timeout, wait, steady_rate };
             let step = self.pace.step(frame_ms, moment);
             self.advance((now + step).min(self.horizon).min(limit));
         }
         if !self.is_caption_current() && self.unread_ms <= 0.0 {
             self.show_beat();
         }
+    }
+
+    /// A stream of calls is only seen to be steady if time passes evenly.
+    #[must_use]
+    pub fn is_steady(&self) -> bool {
+        self.scene().topology == Topology::Pair && self.hidden.captions
+    }
+
+    /// The shortest countdown or service time that is drawn.
+    fn shortest_wait(&self) -> Option<Span> {
+        let countdowns = self.scene().cards.iter().filter_map(|card| card.countdown.as_ref()?.draining_length());
+        // Under a workload there is always a queue.
+        let queues = self.scene().queues.iter().filter(|_| !has_workload(&self.session));
+        countdowns.chain(queues.map(ServiceQueue::service_time)).min()
     }
 
     /// Whether time slows down for the coordinator's heartbeats: only while there is a caption to read beside them.
@@ -145,9 +168,17 @@ impl Run {
             if is_due || is_ending {
                 self.write_caption();
             }
-        } else if !self.scene().coordinators.is_empty() && self.session.events().len() > events {
-            self.keep_drawn(self.session.messages());
+        } else if self.session.events().len() > events && self.shows_waits() {
+            // A heartbeat refills a timeout, and a request joins a queue.
+            self.refresh_view();
         }
+    }
+
+    fn shows_waits(&self) -> bool {
+        let scene = self.scene();
+        !scene.coordinators.is_empty()
+            || !scene.queues.is_empty()
+            || scene.cards.iter().any(|card| card.countdown.is_some())
     }
 
     pub(super) fn extend_horizon(&mut self) {

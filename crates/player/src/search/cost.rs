@@ -22,17 +22,17 @@ const DOWN_LIMIT: usize = 3;
 const FAILOVER: Span = Span::from_millis(3_000);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Cost {
+pub(crate) struct Cost {
     /// The fewest and the most for a file, as "1–3".
-    pub(super) copies: String,
+    pub(crate) copies: String,
     /// The range of the files' mean write latencies, such as "31–62 ms".
-    pub(super) latency: String,
+    pub(crate) latency: String,
     /// The fewest crashed servers at which a write to some file failed, as "with 2 servers down".
-    pub(super) refusal: String,
+    pub(crate) refusal: String,
 }
 
 impl Cost {
-    pub(super) fn of(session: &Session) -> Self {
+    pub(crate) fn of(session: &Session) -> Self {
         let mut world = session.copy_of_world();
         world.silence_clients();
         let mut rows = world.ledger().rows;
@@ -51,7 +51,7 @@ impl Cost {
 }
 
 /// Whether no server takes a write once the first so many servers of a file have crashed.
-fn refuses(world: &World, row: &LedgerRow, down: usize) -> bool {
+pub(super) fn refuses(world: &World, row: &LedgerRow, down: usize) -> bool {
     let mut world = world.clone();
     for (server, _) in row.copies.iter().take(down) {
         // One that is down already stays so.

@@ -1,6 +1,6 @@
 //! The rounds of a search: find a failure, apply its remedy, and search again.
 //!
-//! On the front page and in figures, a fix may give a file more copies, even if the visitor chose its number of copies.
+//! In stories and figures, a fix may give a file more copies, even if the visitor chose its number of copies.
 //! If another file is already on every server, such a fix puts this file on every server too.
 
 use std::sync::Arc;
@@ -13,7 +13,9 @@ use replicarium_session::{Opening, Session};
 
 use super::cost::Cost;
 use super::form::{Change, Form};
-use super::{given, rerun, verdict};
+use super::report::Report;
+use super::{rerun, verdict};
+use crate::searched::given;
 use crate::settings;
 use crate::table::is_free_play;
 
@@ -57,7 +59,7 @@ fn healthy(session: &Session) -> Session {
     healthy
 }
 
-pub(super) enum Work {
+pub(crate) enum Work {
     /// Opens the run with the fixes.
     Opening(Box<Opening>),
     Search(Box<Search>),
@@ -65,50 +67,50 @@ pub(super) enum Work {
 }
 
 /// One design, and what the search made of it.
-pub(super) struct Round {
+pub(crate) struct Round {
     /// The change of design that this round tests.
-    pub(super) change: String,
-    pub(super) cost: Cost,
+    pub(crate) change: String,
+    pub(crate) cost: Cost,
     /// Empty while it is being searched.
-    pub(super) result: String,
+    pub(crate) result: String,
 }
 
 /// The result of a search for a remedy.
-pub(super) struct RemedyResult {
-    pub(super) sentence: String,
-    pub(super) remedy: Option<SearchRemedy>,
+pub(crate) struct RemedyResult {
+    pub(crate) sentence: String,
+    pub(crate) remedy: Option<SearchRemedy>,
 }
 
-pub(super) struct Game {
+pub(crate) struct Game {
     /// The run with the fixes so far.
-    pub(super) session: Session,
-    pub(super) fixes: Vec<Override>,
+    pub(crate) session: Session,
+    pub(crate) fixes: Vec<Override>,
     /// The remedies that made those fixes. They may also have changed the visitor's commands.
-    pub(super) applied: Vec<SearchRemedy>,
+    pub(crate) applied: Vec<SearchRemedy>,
     /// The overrides of the present remedy, if it can be applied.
     next_fixes: Option<Vec<Override>>,
-    pub(super) form: Form,
-    pub(super) work: Option<Work>,
-    pub(super) progress: Progress,
-    pub(super) result: Option<Result<SearchResult, String>>,
+    pub(crate) form: Form,
+    pub(crate) work: Option<Work>,
+    pub(crate) progress: Progress,
+    pub(crate) result: Option<Result<SearchResult, String>>,
     /// The result of the search for a remedy, once that has ended.
-    pub(super) remedy: Option<RemedyResult>,
-    pub(super) rounds: Vec<Round>,
+    pub(crate) remedy: Option<RemedyResult>,
+    pub(crate) rounds: Vec<Round>,
     /// The change that the next round has.
     change: Option<String>,
     /// Whether the remedy is applied as soon as it is found.
-    pub(super) wants_fix: bool,
+    pub(crate) wants_fix: bool,
     /// Outside the lab, a remedy leaves the picture as it is, and may change the visitor's commands.
-    pub(super) is_simple_view: bool,
+    pub(crate) is_simple_view: bool,
     /// The failure that the last fix was for.
     fixed: Option<Counterexample>,
     /// The story in which the design with the fixes survives that failure.
-    pub(super) rerun: Option<Arc<Scenario>>,
+    pub(crate) rerun: Option<Arc<Scenario>>,
 }
 
 impl Game {
     /// Creates the game and starts its first search.
-    pub(super) fn new(session: &Session, is_game: bool) -> Self {
+    pub(crate) fn new(session: &Session, is_game: bool) -> Self {
         let session = if is_game { healthy(session) } else { session.clone() };
         let mut game = Self {
             form: Form::new(&session, is_game),
@@ -152,7 +154,7 @@ impl Game {
     }
 
     /// Stops the work in progress, or else searches again.
-    pub(super) fn toggle(&mut self) {
+    pub(crate) fn toggle(&mut self) {
         match self.work.take() {
             Some(Work::Search(mut search)) => {
                 search.stop();
@@ -165,29 +167,38 @@ impl Game {
     }
 
     /// Begins a round in which so many disks may be destroyed.
-    pub(super) fn raise_level(&mut self, disks: usize, word: &str) {
+    pub(crate) fn raise_level(&mut self, disks: usize, word: &str) {
         self.form.apply(Change::LostDisks(disks));
         self.change = Some(format!("The same design, with up to {word} disks destroyed"));
         self.start();
     }
 
-    pub(super) fn found(&self) -> Option<&Counterexample> {
+    pub(crate) fn found(&self) -> Option<&Counterexample> {
         self.result.as_ref()?.as_ref().ok()?.counterexample.as_ref()
     }
 
+    pub(crate) fn report(&self) -> Option<Report> {
+        let result = self.result.as_ref()?.as_ref().ok()?;
+        let tested = self.remedy.as_ref().filter(|found| found.remedy.is_some());
+        Some(Report {
+            confirmation: tested.map(|found| found.sentence.clone()),
+            ..Report::of(result, &self.session.view())
+        })
+    }
+
     /// The remedy, if it can be applied.
-    pub(super) fn fix(&self) -> Option<&SearchRemedy> {
+    pub(crate) fn fix(&self) -> Option<&SearchRemedy> {
         self.next_fixes.as_ref()?;
         self.remedy.as_ref()?.remedy.as_ref()
     }
 
     /// The commands that a run was given, as the fixes so far change them.
-    pub(super) fn fixed_commands(&self, session: &Session) -> Vec<TimedCommand> {
+    pub(crate) fn fixed_commands(&self, session: &Session) -> Vec<TimedCommand> {
         self.applied.iter().fold(given(session).collect(), |commands: Vec<_>, remedy| remedy.translate(&commands))
     }
 
     /// Begins the next round, or does so once the remedy is known.
-    pub(super) fn apply_fix(&mut self) {
+    pub(crate) fn apply_fix(&mut self) {
         self.wants_fix = self.remedy.is_none();
         let Some(remedy) = self.fix().cloned() else { return };
         let settings = self.next_fixes.take().unwrap_or_default();
@@ -238,7 +249,7 @@ impl Game {
     }
 
     /// Works while `has_time` returns true.
-    pub(super) fn step(&mut self, has_time: impl FnMut() -> bool) {
+    pub(crate) fn step(&mut self, has_time: impl FnMut() -> bool) {
         match self.work.take() {
             None => {}
             Some(Work::Opening(mut opening)) => match opening.go_on(has_time) {

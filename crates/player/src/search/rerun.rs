@@ -9,9 +9,9 @@ use replicarium_scenario::{Override, STEPS_LIMIT, Scenario, TimedCommand, exact_
 use replicarium_session::Session;
 use replicarium_session::analysis::{Counterexample, SearchGoal, SearchRemedy};
 
-use super::RERUN;
 use crate::moments::moments;
 use crate::run::Run;
+use crate::searched::RERUN;
 use crate::settings;
 
 /// The time after the last command in which a loss would have shown.
@@ -20,7 +20,7 @@ const SETTLING: Span = Span::from_millis(3_000);
 const TEXT_LIMIT_BYTES: u64 = 200;
 
 /// None unless it was about a lost write, and this run loses none.
-pub(super) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchRemedy) -> Option<Arc<Scenario>> {
+pub(crate) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchRemedy) -> Option<Arc<Scenario>> {
     if found.goal != SearchGoal::LostWrite {
         return None;
     }

@@ -1,5 +1,7 @@
 //! The loop of "Fix it and try again", without a browser.
 
+use std::sync::Arc;
+
 use replicarium_engine::replication::CopyCount;
 use replicarium_engine::sim::{Content, ServerId, Span};
 use replicarium_engine::world::ledger::Verdict;
@@ -9,6 +11,7 @@ use replicarium_session::Session;
 use replicarium_stage::scene::Topology;
 
 use super::cost::Cost;
+use super::form::Change;
 use super::game::Game;
 use super::*;
 use crate::action::Action;

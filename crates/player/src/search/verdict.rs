@@ -14,7 +14,7 @@ fn lost_disks(coverage: &Coverage) -> usize {
 }
 
 /// The failure, or else what was tried without finding one.
-pub(super) fn sentence(result: &SearchResult) -> String {
+pub(crate) fn sentence(result: &SearchResult) -> String {
     let SearchResult { counterexample, coverage, .. } = result;
     if let Some(found) = counterexample {
         // Nothing has happened to the user's own run.
@@ -48,7 +48,7 @@ pub(super) fn sentence(result: &SearchResult) -> String {
 }
 
 /// The number of disks to destroy next, and its word, after a whole search has found nothing.
-pub(super) fn next_level(result: &SearchResult) -> Option<(usize, &'static str)> {
+pub(crate) fn next_level(result: &SearchResult) -> Option<(usize, &'static str)> {
     let SearchResult { counterexample: None, is_complete: true, coverage, .. } = result else { return None };
     let now = lost_disks(coverage);
     let next = lost_disks(coverage) + 1;
@@ -57,7 +57,7 @@ pub(super) fn next_level(result: &SearchResult) -> Option<(usize, &'static str)>
 }
 
 /// Why no change that the search has tried prevents a failure of this design.
-pub(super) fn lesson(found: &Counterexample, design: &Session) -> String {
+pub(crate) fn lesson(found: &Counterexample, design: &Session) -> String {
     let mut destroyed = Vec::new();
     for timed in &found.scenario.plan {
         if let Command::Kill { server } | Command::Wipe { server } = timed.command

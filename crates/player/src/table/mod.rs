@@ -24,9 +24,11 @@ pub use crate::advice::Rescue;
 use crate::board::acks::AckPanel;
 use crate::board::caption::{claims, receivers};
 use crate::board::origin::{self, given, has_workload};
+use crate::board::result::ClientResult;
 use crate::board::row::Row;
 use crate::board::transfer::Transfer;
 use crate::board::trial::ShownTrials;
+use crate::board::wait::Wait;
 use crate::board::{Board, claim};
 use crate::run::Run;
 use crate::story::Caption;
@@ -60,6 +62,9 @@ pub(crate) struct Table {
     pub(crate) messages: Vec<MessageView>,
     pub(crate) transfers: Vec<Transfer>,
     pub(crate) acks: Vec<AckPanel>,
+    pub(crate) waits: Vec<Wait>,
+    /// The results that stand beside the client.
+    pub(crate) results: Vec<ClientResult>,
     pub(crate) trials: ShownTrials,
     /// The backup's age in whole seconds.
     pub(crate) backup_age: Option<u64>,
@@ -107,6 +112,8 @@ impl Table {
             .map(|row| row.file);
         let transfers = Transfer::all(&messages, &board, session, view);
         let acks = view.servers.iter().filter_map(|server| AckPanel::of(server, session, view)).collect();
+        let waits = Wait::all(session, view);
+        let results = ClientResult::of_last_read(session, view).into_iter().collect();
         let trials = ShownTrials::default();
         Self {
             board,
@@ -114,6 +121,8 @@ impl Table {
             messages,
             transfers,
             acks,
+            waits,
+            results,
             trials,
             backup_age,
             watched,
@@ -124,7 +133,8 @@ impl Table {
     }
 
     pub(crate) fn show_trials(&mut self, trials: ShownTrials) {
-        let lost = trials.current.as_ref().and_then(|trial| self.board.row(trial.lost.first()?));
+        let lost =
+            trials.current.as_ref().and_then(|trial| self.board.row(trial.lost.first().or(trial.outdated.first())?));
         self.watched = lost.map(|row| row.file);
         self.trials = trials;
     }
@@ -184,6 +194,9 @@ impl Overview {
             column.zone.take_if(|_| !run.scene().detail.zones);
         }
         overview.table.highlight(run.highlights());
+        overview.table.results = run.scene().clients.iter().filter_map(ClientResult::of).collect();
+        // The scene knows whether the story is about heartbeats.
+        overview.table.waits = Wait::of_scene(run.scene());
         overview
     }
 

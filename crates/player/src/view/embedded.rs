@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::ServerId;
 use replicarium_stage::layout::Adjustments;
+use replicarium_stage::requests;
 use replicarium_stage::view::{Controls, ServerButton, Stage, diagrams};
 use web_sys::{Element, ShadowRootInit, ShadowRootMode};
 use yew::prelude::*;
@@ -74,7 +75,8 @@ impl EmbeddedStage {
                 &Controls { button: Some(button), next, diagrams: Some(diagrams::ALL), ..Controls::default() },
             )
         };
-        html! { <>{ Html::VRef(host.into()) }{ create_portal(html! { <>{ stage }{ history::draw(run, seek) }</> }, root) }</> }
+        let strips = requests::draw(run.scene().requests.as_ref(), &run.shown().comparison);
+        html! { <>{ Html::VRef(host.into()) }{ create_portal(html! { <>{ strips }{ stage }{ history::draw(run, seek) }</> }, root) }</> }
     }
 
     /// See [`Stage::rendered`].

@@ -19,7 +19,7 @@ use super::player::PlayerView;
 use super::player::story::STAGE;
 use super::save::Save;
 use super::saved_run::SavedRun;
-use super::share::{Host, Page, RunSnapshot};
+use super::share::{Host, OwnDemo, Page, RunSnapshot};
 use super::shared_run::SharedRun;
 use super::{loading, presenting, saved_run, share};
 use crate::action::Button;
@@ -76,6 +76,8 @@ pub(crate) enum Sheet {
     Share(Page, Option<RunSnapshot>),
     Handout {
         prints_at_once: bool,
+        /// Without one, it is that of the page's demo.
+        own: Option<OwnDemo>,
     },
     Warning(String),
     /// The address of the run that this tab has in the lab.
@@ -388,7 +390,9 @@ impl Front {
                 (scenario.title.clone(), examples.map_or_else(wait, |examples| (examples.about)(scenario)))
             }
             Sheet::Share(page, run) => (page.title().to_owned(), self.sharing(ctx, *page, run.clone())),
-            Sheet::Handout { prints_at_once } => (handout::TITLE.to_owned(), self.handout(ctx, *prints_at_once)),
+            Sheet::Handout { prints_at_once, own } => {
+                (handout::TITLE.to_owned(), self.handout(ctx, *prints_at_once, own.clone()))
+            }
             Sheet::Warning(text) => ("Open the lab".to_owned(), html! { <p>{ text.clone() }</p> }),
             Sheet::LabRun(address) => ("Open the lab".to_owned(), self.choice_of_run(ctx, address)),
         };
@@ -397,10 +401,14 @@ impl Front {
         html! { <Dialog key="dialog" {title} {class} {is_form} {closed}>{ content }</Dialog> }
     }
 
-    fn handout(&self, ctx: &Context<Self>, prints_at_once: bool) -> Html {
+    fn handout(&self, ctx: &Context<Self>, prints_at_once: bool, own: Option<OwnDemo>) -> Html {
         let Some(draw) = HANDOUT.get() else {
             return loading::wait_for(&HANDOUT, ctx.link().callback(|()| Message::Loaded));
         };
+        if let Some(OwnDemo { link, is_table, title, slug }) = own {
+            let demo = Options { table: is_table, ..Options::in_page(Source::Link(link), Vec::new()) };
+            return draw(handout::Props { demo, title, slug, prints_at_once });
+        }
         let Some(demo) = self.run.read(|player| player.options().clone()) else { return Html::default() };
         draw(handout::Props { demo, title: self.title().to_owned(), slug: self.run.slug(), prints_at_once })
     }
@@ -420,7 +428,25 @@ impl Front {
 
     fn sharing(&self, ctx: &Context<Self>, page: Page, run: Option<RunSnapshot>) -> Html {
         let link = ctx.link();
-        let has_picture = page == Page::Share && run.is_some();
+        let shared = self.run.clone();
+        let is_demo = self.is_demo();
+        let open = link.callback(|own| Message::Open(Some(Sheet::Handout { prints_at_once: false, own })));
+        let pictures = Callback::from(move |own: Option<OwnDemo>| {
+            let has_steps = own.is_some() || is_demo;
+            let subject = if own.is_some() {
+                "A picture of each step of your demo"
+            } else {
+                "A picture of each step of this page's demo"
+            };
+            html! {
+                <>
+                    <Save run={shared.clone()} />
+                    if has_steps {
+                        <div class="save-row"><p>{ subject }</p>{ presenting::handout_button("share-handout", &open.reform(move |_| own.clone())) }</div>
+                    }
+                </>
+            }
+        });
         let content = match (run, SHARING.get()) {
             (None, _) => html! { <p>{ "There is no run to share." }</p> },
             (Some(_), None) => loading::wait_for(&SHARING, link.callback(|()| Message::Loaded)),
@@ -431,6 +457,7 @@ impl Front {
                 open: link.callback(Message::Share),
                 close: link.callback(|()| Message::Open(None)),
                 advance: link.callback(Message::Advance),
+                pictures,
             }),
         };
         html! {
@@ -440,20 +467,13 @@ impl Front {
                         text={location().and_then(|location| location.href().ok()).unwrap_or_default()} />
                 }
                 { content }
-                if has_picture { <Save run={self.run.clone()} /> }
-                if has_picture && self.is_demo() {
-                    <div class="save-row">
-                        <p>{ "A picture of each step of this page's demo" }</p>
-                        { presenting::handout_button("share-handout", &open_handout(ctx, false)) }
-                    </div>
-                }
             </>
         }
     }
 }
 
 fn open_handout<T>(ctx: &Context<Front>, prints_at_once: bool) -> Callback<T> {
-    ctx.link().callback(move |_| Message::Open(Some(Sheet::Handout { prints_at_once })))
+    ctx.link().callback(move |_| Message::Open(Some(Sheet::Handout { prints_at_once, own: None })))
 }
 
 fn failure(error: String) -> Html {

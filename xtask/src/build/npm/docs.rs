@@ -30,6 +30,7 @@ fn copy_pages(docs: &Path, from: &Path, to: &Path) -> Result<()> {
         } else if source.extension().is_some_and(|extension| extension == "md") {
             let page = published::read(docs, &source)?;
             let is_left_out = |target: &str| {
+                let target = target.split_once('#').map_or(target, |(path, _)| path);
                 // Another page may not have been copied yet.
                 let is_page = files::has_extension(target, "md")
                     && from.join(target).canonicalize().is_ok_and(|path| path.starts_with(docs));

@@ -40,6 +40,10 @@ fn try_one(mut world: World, board: &Board, killed: Vec<ServerId>) -> Trial {
     let has = |world: &World, row: &Row| {
         world.ledger_row(row.file).copies.iter().any(|(_, health)| *health == CopyHealth::Fresh)
     };
-    let lost = board.files().filter(|row| !row.exists() || !has(&world, row) || !has(&later, row));
-    Trial { killed, lost: lost.map(|row| row.name.clone()).collect() }
+    let mut trial = Trial { killed, ..Trial::default() };
+    for row in board.files() {
+        let survives = row.exists() && has(&world, row) && has(&later, row);
+        if survives { &mut trial.surviving } else { &mut trial.lost }.push(row.name.clone());
+    }
+    trial
 }

@@ -47,7 +47,8 @@ impl TrialRun {
     }
 
     pub(crate) fn shown(&self) -> ShownTrials {
-        ShownTrials { passed: self.trials[..self.passed].to_vec(), current: self.trials.get(self.passed).cloned() }
+        let current = self.trials.get(self.passed).cloned();
+        ShownTrials { passed: self.trials[..self.passed].to_vec(), current, attack: Vec::new() }
     }
 
     pub(crate) fn claim(&self) -> Claim {

@@ -161,7 +161,9 @@ impl Story {
         self.source = source;
         self.is_saved = false;
         self.selectors = settings::selectors(session.scenario());
-        self.run = Run::new(session).judged_by(self.run.judge());
+        let is_changed = session.scenario() != self.run.session().scenario();
+        let next = Run::of_story(session, &self.run);
+        self.run = if is_changed { next.after(&self.run) } else { next };
         if let Some(write) = self.own_file.clone()
             && let Err(sentence) = self.act(write, context)
         {

@@ -1,20 +1,15 @@
 //! The controls that are on the screen at one frame. The views draw the same lists.
 
-use std::sync::Arc;
-
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
-use replicarium_scenario::{Override, Scenario};
 
 use super::visitor::Visitor;
 use crate::action::Action;
 use crate::board::Board;
 use crate::board::request::Request;
 use crate::player::dialog::Dialog;
-use crate::player::free_play::toolbar;
-use crate::player::message::{
-    Control, FreePlayMessage, Message, Move, RunMessage, SearchMessage, StoryMessage, Upload,
-};
+use crate::player::free_play::{attack_controls, toolbar};
+use crate::player::message::{Control, FreePlayMessage, Message, RunMessage, Upload};
 
 /// What the visitor would enter in any field.
 pub(super) struct Entry {
@@ -45,13 +40,8 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     controls.push(control("picture", RunMessage::Uploaded(upload)));
     controls.extend(player.mode().can_undo().then(|| control("undo", RunMessage::Undo)));
     controls.extend(player.mode().can_redo().then(|| control("redo", RunMessage::Redo)));
-    let Some(free_play) = player.mode().free_play() else {
-        controls.extend(
-            [Move::Next, Move::Back, Move::PlayAll, Move::Leave].map(|to| control("step", StoryMessage::Go(to))),
-        );
-        controls.extend([control("fix", SearchMessage::Fix), control("leave-failure", SearchMessage::LeaveFailure)]);
-        return controls;
-    };
+    let free_play = visitor.free_play();
+    controls.extend(attack_controls(free_play));
     let offer = visitor.advice().offer.clone();
     controls.extend(offer.map(|offer| Control::new("offer", &offer.label, FreePlayMessage::Follow(offer.step))));
     controls.extend(visitor.topic().number().map(|_| control("guide-skip", FreePlayMessage::SkipGuide)));
@@ -103,15 +93,6 @@ fn of_dialog(dialog: &Dialog, board: &Board, entry: &Entry) -> Vec<Control> {
             menu.into_iter().filter_map(|item| Some(give(item.label, item.command?))).collect()
         }
         Dialog::Sheet(sheet) => sheet.controls(),
-        // The panel has its own tests, and its search is slow. A built-in story stands for its find.
-        Dialog::Search(_) => {
-            let fix = Override { key: "protocol.min_in_sync".to_owned(), value: "2".to_owned() };
-            let find = Arc::clone(Scenario::by_slug("three-copies").unwrap());
-            vec![
-                control("search-watch", SearchMessage::Watch(find)),
-                control("search-adopt", SearchMessage::Adopt(vec![fix])),
-            ]
-        }
-        Dialog::Why(_) => Vec::new(),
+        Dialog::Search(_) | Dialog::Report(_) | Dialog::Why(_) => Vec::new(),
     }
 }

@@ -15,6 +15,7 @@ use crate::board::payload::Payload;
 use crate::board::row::CellState;
 use crate::board::transfer::Place;
 use crate::board::trial::Trial;
+use crate::free_play::Picture;
 use crate::free_play::guide::Topic;
 use crate::table::Table;
 
@@ -28,6 +29,9 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
     let judge = Judge { is_at_rest: free_play.is_over(), ..Judge::of(session) };
     if let Some(claim) = picture.claims.iter().chain(&picture.table.advice.claims).find(|claim| !judge.holds(claim)) {
         return Err(format!("this is false: {}", claim.sentence()));
+    }
+    if free_play.shows_attack() {
+        return judge.check_attack(picture);
     }
     judge.check_table(&picture.table.board)?;
     judge.check_reassurances(&picture.table)?;
@@ -151,6 +155,8 @@ impl<'a> Judge<'a> {
             Claim::Files(names, fate) => names.iter().all(|name| self.has_fate(name, *fate)),
             Claim::Request(name, kind, fact) => self.of_request(name, *kind, fact),
             Claim::Cluster(fact) => self.of_cluster(fact),
+            // They are about a copy of the world.
+            Claim::Attack(_) => true,
         }
     }
 
@@ -327,6 +333,26 @@ impl<'a> Judge<'a> {
         exposed
             .find(|name| !warnings.contains(name))
             .map_or(Ok(()), |name| Err(format!("{name} is not named in: {warnings}")))
+    }
+
+    /// An attack strikes this very cluster, and its verdicts agree with the copies that it shows.
+    fn check_attack(&self, picture: &Picture) -> Result<(), String> {
+        let Some(trial) = &picture.table.trials.current else { return Ok(()) };
+        let mut struck = trial.killed.iter().chain(trial.disturbed.iter().map(|(server, _)| server));
+        if let Some(server) = struck.find(|server| self.status(**server).is_none()) {
+            return Err(format!("the attack strikes {server}, which isn't there"));
+        }
+        for row in picture.table.board.files() {
+            let is_left = row
+                .cells
+                .iter()
+                .any(|cell| !trial.killed.contains(&cell.server) && row.content_on(cell.server).is_some());
+            let is_wrong = if is_left { trial.lost.contains(&row.name) } else { trial.surviving.contains(&row.name) };
+            if is_wrong {
+                return Err(format!("the verdict on {} contradicts its copies: {trial:?}", row.name));
+            }
+        }
+        Ok(())
     }
 
     fn outlasts(&self, name: &str, trial: &Trial) -> bool {

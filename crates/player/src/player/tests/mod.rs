@@ -1,5 +1,6 @@
 //! The front page as a visitor meets it, driven by its real messages.
 
+mod attack;
 mod browser;
 mod controls;
 mod guide;

@@ -1,5 +1,4 @@
-//! A visitor who presses any control on the screen, at any frame, and who double-clicks, reloads, goes back, and
-//! closes the tab.
+//! A visitor who presses any control on the screen, at any frame, and who double-clicks, reloads, and closes the tab.
 //!
 //! Every picture is judged. After each action, a copy of the tab follows the page's advice to the end of the guide, and
 //! then writes every file.
@@ -22,6 +21,7 @@ use super::own_files::{MARK, OwnFiles};
 use super::visitor::{FRAME_MS, LOADED, Visitor};
 use crate::action::Action;
 use crate::advice::Step;
+use crate::board::claim::{AttackFact, Claim};
 use crate::board::column::ServerState;
 use crate::board::origin::given;
 use crate::board::request::ADD_SERVER;
@@ -77,20 +77,10 @@ impl Checked {
         self.own_files.check(free_play.session()).map_err(|error| self.explain(&error))
     }
 
-    fn own_texts_in_story(&self) -> usize {
-        let commands = self.visitor.player.mode().story().into_iter().flat_map(|story| given(story.run().session()));
-        commands.filter(|command| is_own(command)).count()
-    }
-
     fn press(&mut self, message: Message) -> Result<(), String> {
         self.own_files.before(&self.visitor, &message);
         let is_form = matches!(self.visitor.player.dialog(), Some(Dialog::NewFile | Dialog::Copy(..)));
-        let in_story = self.own_texts_in_story();
-        let may_discard = matches!(message, Message::Confirm | Message::Run(RunMessage::Undo));
         self.visitor.send(message);
-        if self.own_texts_in_story() < in_story && !may_discard {
-            return Err(self.explain("a story has dropped the visitor's text without a question"));
-        }
         if is_form {
             self.visitor.send(Message::Close);
         }
@@ -163,6 +153,20 @@ impl Checked {
             }
         }
         Err(self.explain("the advice never ends"))
+    }
+
+    /// Each fix that the page offers makes its attack harmless.
+    fn follow_attack(&mut self) -> Result<(), String> {
+        self.visitor.send(SearchMessage::Begin);
+        self.watch(20, 30.0 * FRAME_MS)?;
+        if self.visitor.advice().offer.as_ref().is_none_or(|offer| offer.step != Step::Fix) {
+            return Ok(());
+        }
+        self.obey(Message::FreePlay(FreePlayMessage::Follow(Step::Fix)))?;
+        self.press(Message::Run(RunMessage::Seek(1.0)))?;
+        self.skip_to_end()?;
+        let has_survived = self.visitor.free_play().picture().claims == [Claim::Attack(AttackFact::Survived)];
+        if has_survived { Ok(()) } else { Err(self.explain("the fix doesn't work")) }
     }
 
     /// The last step's task: three running servers, and three copies of each file.
@@ -248,9 +252,9 @@ struct RandomVisitor {
 /// How often a kind of control is chosen. Those that end the guide or its run are rare.
 fn weight(id: &str) -> usize {
     match id {
-        "guide-skip" | "replay" | "caption" | "search" | "close" => 1,
+        "guide-skip" | "replay" | "caption" | "close" => 1,
         "play" | "timeline" => 2,
-        "offer" | "menu" | "leave-failure" | "redo" => 16,
+        "offer" | "menu" | "redo" => 16,
         _ => 6,
     }
 }
@@ -326,12 +330,9 @@ impl RandomVisitor {
         if self.below(20) == 0 {
             self.pressed.insert("reload");
             // The parts arrive after the next action.
-            self.tab.reload(Environment { tasks: None, narration: None, ..LOADED })?;
+            self.tab.reload(Environment { tasks: None, begin_attack: None, narration: None, ..LOADED })?;
         } else if self.below(12) == 0 {
             self.revisit()?;
-        } else if self.below(3) == 0 && std::mem::take(&mut self.tab.visitor.can_go_back) {
-            self.pressed.insert("back");
-            self.tab.press(Message::Search(SearchMessage::LeaveFailure))?;
         }
         loop {
             let control = self.choose();
@@ -365,9 +366,13 @@ impl RandomVisitor {
             self.tab.watch(frames, 2.0 * FRAME_MS)?;
             let Some(free_play) = self.tab.visitor.player.mode().free_play() else { continue };
             self.tab.try_offer()?;
+            if free_play.shows_attack() {
+                self.tab.fork().follow_attack()?;
+            }
             let commands: Vec<Command> = given(free_play.session()).cloned().collect();
             if std::mem::replace(&mut finished_from, commands) != finished_from {
                 let mut fork = self.tab.fork();
+                fork.visitor.send(FreePlayMessage::EndAttack);
                 fork.follow_advice(Topic::Finished)?;
                 fork.write_every_file()?;
             }
@@ -402,6 +407,6 @@ fn whatever_the_visitor_presses_the_page_is_true_keeps_their_files_and_leads_to_
     let failures: Vec<String> = results.iter().filter_map(|result| result.clone().err()).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     let pressed: BTreeSet<&str> = results.into_iter().flatten().flatten().collect();
-    let main = "offer server add copies Crash Promote Remove file-write file-delete picture back-up restore-confirm undo redo timeline reload saved-open saved-discard";
+    let main = "offer server add copies Crash Promote Remove file-write file-delete picture search attack-end back-up restore-confirm undo redo timeline reload saved-open saved-discard";
     assert!(main.split(' ').all(|id| pressed.contains(id)), "{pressed:?}");
 }

@@ -25,6 +25,7 @@ use crate::player::mode::Mode;
 use crate::player::story::NARRATION;
 use crate::player::task::TASKS;
 use crate::player::{Environment, Player};
+use crate::search::attack;
 use crate::source::{STORIES, Source};
 use crate::table::Overview;
 use crate::view::front::BUTTONS;
@@ -37,6 +38,8 @@ pub(super) const LOADED: Environment = Environment {
     is_covered: false,
     time_slice: || Box::new(|| true),
     tasks: Some(TASKS),
+    // A full search is slow, and its first trials are the likeliest to lose a write.
+    begin_attack: Some(|session, order| attack::begin(session, order, 3)),
     narration: Some(NARRATION),
     make_table: Some(|run| Overview::of_story(run).table),
     judge: None,
@@ -48,7 +51,6 @@ pub(super) struct Visitor {
     pub(super) disk: Rc<Disk>,
     saver: Saver,
     pub(super) saved_stories: Vec<StoryRun>,
-    pub(super) can_go_back: bool,
 }
 
 impl Visitor {
@@ -84,14 +86,8 @@ impl Visitor {
         let record = Record::clone(&saver.record());
         let source = record.run().map_or_else(|| Source::of(Arc::new(Scenario::free_play())), Source::Saved);
         let options = Options { is_front: true, has_usual_buttons: true, ..Options::in_page(source, BUTTONS.to_vec()) };
-        let mut visitor = Self {
-            player: Player::new(options, record, environment),
-            tab,
-            disk,
-            saver,
-            saved_stories: Vec::new(),
-            can_go_back: false,
-        };
+        let mut visitor =
+            Self { player: Player::new(options, record, environment), tab, disk, saver, saved_stories: Vec::new() };
         visitor.send(Message::Slice);
         visitor
     }
@@ -128,7 +124,6 @@ impl Visitor {
             disk: Rc::new(Disk::clone(&self.disk)),
             saver: self.saver.clone(),
             saved_stories: Vec::new(),
-            can_go_back: false,
         }
     }
 
@@ -145,9 +140,8 @@ impl Visitor {
                     is_drawn |= self.send(Message::Saved(self.saver.saved()));
                 }
                 Effect::SaveStory(story) => self.saved_stories.push(story),
-                Effect::AddHistoryEntry => self.can_go_back = true,
                 Effect::Report(Report::Error(error)) => panic!("{error}"),
-                Effect::Report(_) | Effect::StartNoticeTimer | Effect::SaveSpeed(_) => {}
+                Effect::Report(_) | Effect::AddHistoryEntry | Effect::StartNoticeTimer | Effect::SaveSpeed(_) => {}
             }
         }
         is_drawn

@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::Time;
 use replicarium_stage::geometry::Point;
+use replicarium_stage::progress;
 use replicarium_stage::view::placed;
 use web_sys::{DomRect, Element};
 use yew::prelude::*;
@@ -50,6 +51,8 @@ pub(super) fn draw(table: &Table) -> Html {
 
 /// Moves the transfers to where they are now. This runs in every frame, so it bypasses Yew.
 pub(crate) fn move_all(sheet: &Element, table: &Table, now: Time) {
+    // A story's strip of requests stands above the table.
+    progress::advance(&sheet.closest(".player").ok().flatten().unwrap_or_else(|| sheet.clone()), now);
     if table.transfers.is_empty() {
         return;
     }
@@ -58,7 +61,7 @@ pub(crate) fn move_all(sheet: &Element, table: &Table, now: Time) {
     let elements = all(sheet, ".board-messages > *");
     // Everything is measured before anything moves, so that the browser lays the page out only once.
     let label = |(element, transfer): (&Element, &Transfer)| {
-        let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { progress(transfer, now) });
+        let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { flown_share(transfer, now) });
         let mut label = Label { centre, ..Label::of(element) };
         layout.pass_acks(&mut label, transfer);
         label.keep_within(&layout.sheet);
@@ -76,7 +79,7 @@ pub(crate) fn move_all(sheet: &Element, table: &Table, now: Time) {
     }
 }
 
-fn progress(transfer: &Transfer, now: Time) -> f64 {
+fn flown_share(transfer: &Transfer, now: Time) -> f64 {
     let flown = milliseconds(transfer.lost.unwrap_or(now).min(now).since(transfer.sent));
     (flown / milliseconds(transfer.arrives.since(transfer.sent)).max(0.001)).min(1.0)
 }

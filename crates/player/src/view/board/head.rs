@@ -22,8 +22,12 @@ pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Html {
     }
 }
 
+fn tried_fault(table: &Table, column: &Column) -> Option<&'static str> {
+    table.trials.current.as_ref()?.fault_of(column.id)
+}
+
 fn is_tried(table: &Table, column: &Column) -> bool {
-    table.trials.current.as_ref().is_some_and(|trial| trial.killed.contains(&column.id))
+    tried_fault(table, column).is_some()
 }
 
 pub(super) fn column_class(table: &Table, column: &Column) -> Option<&'static str> {
@@ -43,7 +47,7 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let name = board.names.label(server);
     let role = board.role(column);
     let status = if matches!(column.state, ServerState::Running | ServerState::CutOff) { "up" } else { role };
-    let shown_role = if is_tried(table, column) { "if killed" } else { role };
+    let shown_role = tried_fault(table, column).unwrap_or(role);
     let has_badge = column.is_running() && board.is_primary(server) && !is_tried(table, column);
     let awaits_badge = table.transfers.iter().any(|one| one.is_badge() && one.to == Place::Server(server));
     let role_class = classes!("board-role", has_badge.then_some("board-badge"), awaits_badge.then_some("is-vacant"));

@@ -3,7 +3,7 @@
 use replicarium_stage::geometry::Point;
 use yew::prelude::*;
 
-use super::notes;
+use super::{notes, results};
 use crate::board::Board;
 use crate::board::transfer::Place;
 use crate::table::Table;
@@ -102,10 +102,17 @@ pub(super) fn draw(table: &Table) -> Html {
     let ends = usual.into_iter().map(|ends| ends.map(Place::from)).chain(in_use);
     let d: String = ends.map(|[one, other]| Lane::between(board, one, other).path()).collect();
     let is_waiting = board.failovers.iter().any(|failover| failover.successor().is_none());
+    let answering = table.results.iter().flat_map(|result| &result.outcome.read_from);
+    let answered: String =
+        answering.map(|server| Lane::between(board, Place::Client, Place::Server(*server)).path()).collect();
     html! {
         <div class="board-lanes" aria-hidden="true">
-            <svg viewBox="0 0 100 100" preserveAspectRatio="none"><path {d} vector-effect="non-scaling-stroke" /></svg>
+            <svg viewBox="0 0 100 100" preserveAspectRatio="none">
+                <path {d} vector-effect="non-scaling-stroke" />
+                if !answered.is_empty() { <path class="board-answered" d={answered} vector-effect="non-scaling-stroke" /> }
+            </svg>
             <div class="board-client"><b>{ "Client" }</b>if is_waiting { <small>{ "has to wait" }</small> }</div>
+            <div class="board-results">{ for table.results.iter().map(|result| results::draw(result, table)) }</div>
             <div class="board-notes">{ for board.columns.iter().map(|column| notes::above(column.id, table)) }</div>
         </div>
     }

@@ -11,6 +11,7 @@ mod label;
 mod lanes;
 pub(super) mod menu;
 mod notes;
+mod results;
 mod row;
 mod row_props;
 
@@ -66,6 +67,7 @@ pub(super) fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Htm
                     { flights::draw(table) }
                 </div>
             </Grid>
+            <p class="unseen" data-testid="above-table">{ results::in_words(table) }</p>
             { controls.request.map(|request| foot(table, request, controls.lock(&ADD_SERVER))) }
         </>
     }

@@ -3,6 +3,7 @@
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::text::listed;
+use replicarium_stage::service_queue::ServiceQueue;
 use yew::prelude::*;
 
 use super::contents::{chip, hue};
@@ -20,13 +21,17 @@ const PASSED_LIMIT: usize = 3;
 pub(super) fn above(server: ServerId, table: &Table) -> Html {
     let panel = table.acks.iter().find(|panel| panel.server == server);
     let note = panel.map(|panel| acks(panel, &table.board)).or_else(|| failover(server, table));
-    html! { <div key={server.0}>{ note }</div> }
+    let wait = table.waits.iter().find(|wait| wait.server == server);
+    let queue = wait.and_then(|wait| wait.queue.as_ref()).map(ServiceQueue::draw);
+    let countdown = wait.and_then(|wait| wait.countdown.as_ref()).map(|countdown| countdown.draw(server));
+    html! { <div key={server.0}><>{ note }</><>{ queue }</><>{ countdown }</></div> }
 }
 
-fn failover(server: ServerId, Table { board, .. }: &Table) -> Option<Html> {
+fn failover(server: ServerId, Table { board, waits, .. }: &Table) -> Option<Html> {
     let failover = board.failovers.iter().find(|one| one.old == server || one.successor() == Some(server))?;
     let role = board.roles.leader;
-    let silence = html! { <small class="bad" data-testid="silence">{ "stopped answering" }</small> };
+    let has_countdown = waits.iter().any(|wait| wait.server == server && wait.countdown.is_some());
+    let silence = html! { <small class={classes!("bad", has_countdown.then_some("board-silence"))} data-testid="silence">{ "stopped answering" }</small> };
     Some(match failover.phase {
         Phase::Silent => html! { <><small class="board-badge is-vacant">{ role }</small>{ silence }</> },
         Phase::Noticed => {
@@ -64,7 +69,15 @@ fn slots(slots: &[Slot], names: &Names) -> Html {
 }
 
 pub(super) fn trials(table: &Table) -> Option<Html> {
-    let ShownTrials { passed, current } = &table.trials;
+    let ShownTrials { passed, current, attack } = &table.trials;
+    if let Some((last, earlier)) = attack.split_last() {
+        return Some(html! {
+            <div class="board-trials is-attack" data-testid="attack">
+                <>{ for earlier.iter().map(|step| html! { <small>{ step.clone() }</small> }) }</>
+                <small class={current.is_some().then_some("is-current")}>{ last.clone() }</small>
+            </div>
+        });
+    }
     current.as_ref().or(passed.first())?;
     let result = |trial: &Trial| {
         let is_passed = trial.lost.is_empty();

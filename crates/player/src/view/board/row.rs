@@ -9,9 +9,26 @@ use super::contents::hue;
 use super::row_props::Props;
 use super::{DRAGGED_COPY, MEANT, Request, cell};
 use crate::board::row::Status;
+use crate::board::trial::Trial;
 
 /// A name with more characters gets smaller type and a second line.
 const SHORT_NAME: usize = 12;
+
+/// What a trial would do to a file.
+#[derive(Clone, Copy)]
+enum TrialVerdict {
+    Lost,
+    Outdated,
+    Survives,
+    Open,
+}
+
+impl TrialVerdict {
+    fn of(name: &String, trial: &Trial) -> Self {
+        let lists = [(&trial.lost, Self::Lost), (&trial.outdated, Self::Outdated), (&trial.surviving, Self::Survives)];
+        lists.into_iter().find(|(names, _)| names.contains(name)).map_or(Self::Open, |(_, verdict)| verdict)
+    }
+}
 
 #[function_component]
 pub(super) fn FileRow(props: &Props) -> Html {
@@ -21,8 +38,8 @@ pub(super) fn FileRow(props: &Props) -> Html {
     use_effect_with((element.clone(), props.watched_at), |(element, watched_at)| {
         watched_at.and_then(|_| reveal(&element.cast()?));
     });
-    let would_be_lost =
-        props.trial.as_ref().map(|trial| trial.lost.contains(&row.name)).filter(|_| row.status != Status::Deleted);
+    let in_trial =
+        props.trial.as_ref().map(|trial| TrialVerdict::of(&row.name, trial)).filter(|_| row.status != Status::Deleted);
     let ondragstart = {
         let is_dragging = is_dragging.clone();
         move |event: DragEvent| {
@@ -36,12 +53,12 @@ pub(super) fn FileRow(props: &Props) -> Html {
         "board-row",
         hue(row.file),
         is_dragging.then_some("is-dragging"),
-        (would_be_lost == Some(true)).then_some("would-be-lost")
+        matches!(in_trial, Some(TrialVerdict::Lost | TrialVerdict::Outdated)).then_some("would-be-lost")
     );
     html! {
         <div {class} ref={element} role="row" {ondragstart} ondragend={move |_| is_dragging.set(false)}>
             <div class="board-file">
-                { header(props, would_be_lost) }
+                { header(props, in_trial) }
                 if props.has_count { { count(props) } }
             </div>
             <>{ cells }</>
@@ -50,15 +67,15 @@ pub(super) fn FileRow(props: &Props) -> Html {
     }
 }
 
-fn header(props: &Props, would_be_lost: Option<bool>) -> Html {
+fn header(props: &Props, in_trial: Option<TrialVerdict>) -> Html {
     let Props { row, request, names, meant, .. } = props;
     let name = visible(&row.name).to_string();
     let holders: Vec<String> = row.holders.iter().map(|server| names.label(*server)).collect();
     let content = html! {
         <>
             <b dir="auto" translate="no" class={(name.chars().count() > SHORT_NAME).then_some("is-long")}>{ name.clone() }</b>
-            { tally(props, would_be_lost) }
-            if !holders.is_empty() { <span class="unseen">{ format!("stored on {}", listed(&holders)) }</span> }
+            { tally(props, in_trial) }
+            if !holders.is_empty() && in_trial.is_none() { <span class="unseen">{ format!("stored on {}", listed(&holders)) }</span> }
         </>
     };
     let id = format!("file-{name}");
@@ -99,7 +116,7 @@ fn count(Props { row, request, .. }: &Props) -> Html {
 }
 
 /// The row's result. During a trial, that is what would become of the file.
-fn tally(Props { row, names, .. }: &Props, would_be_lost: Option<bool>) -> Html {
+fn tally(Props { row, names, .. }: &Props, in_trial: Option<TrialVerdict>) -> Html {
     let say = |class: &'static str, text: String| {
         html! { <small {class} data-testid={format!("tally-{}", visible(&row.name))}>{ text }</small> }
     };
@@ -110,10 +127,12 @@ fn tally(Props { row, names, .. }: &Props, would_be_lost: Option<bool>) -> Html 
         Status::AtRisk | Status::Unavailable | Status::NotAcknowledged => "risk",
         Status::NotStored | Status::WriteLost | Status::Lost => "bad",
     };
-    match would_be_lost {
-        Some(true) => say("bad", "would be lost".to_owned()),
-        Some(false) => say("safe", "would survive".to_owned()),
-        None => say(tone, names.apply(row.verdict())),
+    match in_trial {
+        Some(TrialVerdict::Lost) => say("bad", "would be lost".to_owned()),
+        Some(TrialVerdict::Outdated) => say("bad", "would lose a write".to_owned()),
+        Some(TrialVerdict::Survives) => say("safe", "would survive".to_owned()),
+        Some(TrialVerdict::Open) if row.exists() => say("quiet", "in a trial".to_owned()),
+        Some(TrialVerdict::Open) | None => say(tone, names.apply(row.verdict())),
     }
 }
 

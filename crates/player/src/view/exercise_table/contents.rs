@@ -1,7 +1,7 @@
 //! What an exercise's table shows: only the ideas that have been taught, and the facts that the table has no place for.
 
 use replicarium_engine::sim::NodeId;
-use replicarium_stage::scene::{Client, Link, Scene};
+use replicarium_stage::scene::{Link, Scene};
 
 use super::details;
 use crate::board::column::ServerRole;
@@ -12,8 +12,6 @@ use crate::table::{Overview, Table};
 #[derive(PartialEq, Eq)]
 pub(crate) struct Contents {
     pub(crate) overview: Overview,
-    /// The clients, with their last results.
-    pub(super) clients: Vec<Client>,
     /// What is wrong with links and disks.
     pub(super) faults: Vec<String>,
 }
@@ -31,7 +29,7 @@ impl Contents {
         if run.hidden().acks {
             hide_acks(table);
         }
-        Self { overview, clients: run.scene().clients.clone(), faults: faults(run.scene()) }
+        Self { overview, faults: faults(run.scene()) }
     }
 }
 

@@ -4,7 +4,6 @@ mod contents;
 mod details;
 
 use replicarium_engine::sim::ServerId;
-use replicarium_stage::scene::Client;
 use replicarium_stage::view::ServerButton;
 use yew::prelude::*;
 
@@ -34,22 +33,7 @@ pub(super) fn draw(
     html! {
         <div class={classes!("exercise-table", starts_with_draft.then_some("starts-with-draft"))} data-testid="table">
             <>{ board::draw(table, root, Controls { offered: &offered, ..Controls::default() }) }</>
-            <ul class="exercise-facts">
-                <>{ for contents.clients.iter().filter_map(result) }</>
-                <>{ for contents.faults.iter().map(|fault| html! { <li class="risk">{ fault.clone() }</li> }) }</>
-            </ul>
+            <ul class="exercise-facts">{ for contents.faults.iter().map(|fault| html! { <li class="risk">{ fault.clone() }</li> }) }</ul>
         </div>
     }
-}
-
-fn result(client: &Client) -> Option<Html> {
-    let outcome = client.outcome.as_ref()?;
-    Some(html! {
-        <li class={classes!("told", outcome.tone)} data-testid={format!("told-{}", client.id)}>
-            { format!("{}: ", client.name) }
-            <b dir="auto">{ outcome.subject.clone() }</b>
-            <span>{ outcome.status.clone() }</span>
-            if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }
-        </li>
-    })
 }

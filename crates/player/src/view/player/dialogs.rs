@@ -9,17 +9,23 @@ use crate::action::Action;
 use crate::parts::{part, with_reader};
 use crate::player::dialog::Dialog;
 use crate::player::message::{Message, RunMessage, SearchMessage};
-use crate::view::search::{SearchPanel, Searched, TITLE};
+use crate::search::attack::{BEGIN_ATTACK, BeginAttack};
+use crate::search::report::Report;
+use crate::view::search::{SearchPanel, Searched, TITLE, report};
 use crate::view::why::Why;
 use crate::view::{board, dialog, file};
 
 #[derive(Clone, Copy)]
-struct Analyses {
+pub(super) struct Analyses {
+    pub(super) begin_attack: BeginAttack,
+    report: fn(&Report) -> Html,
     search: fn(&Screen<'_>, Searched) -> Html,
     why: fn(&Screen<'_>, String) -> Html,
 }
 
-part!(ANALYSES: Analyses in analyses = with_reader(Analyses {
+part!(pub(super) ANALYSES: Analyses in analyses = with_reader(Analyses {
+    begin_attack: BEGIN_ATTACK,
+    report: report::draw,
     search: |screen, searched| html! {
         <SearchPanel {searched} watch={screen.callback(SearchMessage::Watch)} fix={screen.callback(SearchMessage::Adopt)} />
     },
@@ -30,7 +36,7 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
     let mode = screen.player.mode();
     let open = screen.player.dialog()?;
     let frame = |key: &'static str, title: String, content: Html| {
-        let class = classes!(matches!(open, Dialog::Why(_) | Dialog::Search(_)).then_some(key));
+        let class = classes!(matches!(open, Dialog::Why(_) | Dialog::Search(_) | Dialog::Report(_)).then_some(key));
         let is_form = matches!(open, Dialog::NewFile | Dialog::Copy(..));
         html! { <dialog::Dialog {key} {title} {class} {is_form} closed={screen.sends(Message::Close)}>{ content }</dialog::Dialog> }
     };
@@ -65,6 +71,10 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
         }
         Dialog::Search(searched) => {
             frame("search-dialog", TITLE.to_owned(), analysis(&|part| (part.search)(screen, searched.clone())))
+        }
+        Dialog::Report(report) => {
+            let content = html! { <div class="search-panel">{ analysis(&|part| (part.report)(report)) }</div> };
+            frame("search-dialog", "Details of the search".to_owned(), content)
         }
         Dialog::Sheet(sheet) => {
             frame("sheet", sheets::title(sheet).to_owned(), (sheets::GUIDE.get()?.draw)(screen, sheet))

@@ -5,9 +5,9 @@ use yew::prelude::*;
 use super::screen::Screen;
 use super::transport;
 use crate::advice::Offer;
+use crate::free_play::FreePlay;
 use crate::free_play::guide::Topic;
-use crate::free_play::{FreePlay, Picture};
-use crate::player::free_play::toolbar;
+use crate::player::free_play::{attack_controls, toolbar};
 use crate::player::message::FreePlayMessage;
 use crate::story::short_name;
 use crate::view::caption::parts_with;
@@ -21,7 +21,7 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let [write, back_up, search] = toolbar().map(|control| screen.button(control, false));
     html! {
         <>
-            { prompt(screen, picture) }
+            { prompt(screen, free_play) }
             { screen.table(&picture.table, true) }
             <div class="announcements" aria-live="polite">
                 <div class="unseen" data-testid="announcement"><p key={announcer.count()}>{ verbatim(announcer.text()) }</p></div>
@@ -37,7 +37,8 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     }
 }
 
-fn prompt(screen: &Screen<'_>, picture: &Picture) -> Html {
+fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
+    let picture = free_play.picture();
     let advice = &picture.table.advice;
     let names: Vec<String> = picture.table.board.rows.iter().map(|row| short_name(&row.name)).collect();
     let text = |text: &str| verbatim_with(text, &names, explained);
@@ -48,6 +49,7 @@ fn prompt(screen: &Screen<'_>, picture: &Picture) -> Html {
                 <span data-testid="caption">{ parts_with(&picture.caption(), text) }</span>
                 { " " }
                 <strong data-testid="suggestion">{ text(&advice.text) }</strong>
+                <>{ for attack_controls(free_play).into_iter().map(|control| html! { <key={control.id}>{ screen.button(control.clone(), false) }</> }) }</>
             </p>
             { offer(screen, advice.offer.clone()) }
         </div>

@@ -47,11 +47,7 @@ fn follow_remote(window: &web_sys::Window, ctx: &Context<PlayerView>) -> EventLi
     let link = ctx.link().clone();
     let run = ctx.props().run.clone();
     EventListener::new_with_options(window, "keydown", EventListenerOptions::enable_prevent_default(), move |event| {
-        let to = match event.dyn_ref().and_then(free_key).as_deref() {
-            Some("PageDown") => Move::Next,
-            Some("PageUp") => Move::Back,
-            _ => return,
-        };
+        let Some(to) = event.dyn_ref().and_then(move_of_remote) else { return };
         let shows_steps = run.story(|story| story.walkthrough().is_some()) == Some(true);
         if shows_steps && run.read(Player::is_covered) == Some(false) {
             event.prevent_default();
@@ -78,11 +74,19 @@ fn move_of_key(event: &KeyboardEvent) -> Option<Move> {
     }
 }
 
-/// Cancels each arrow key that moves the story, so that the element can keep it from a deck of slides.
+fn move_of_remote(event: &KeyboardEvent) -> Option<Move> {
+    match free_key(event)?.as_str() {
+        "PageDown" => Some(Move::Next),
+        "PageUp" => Some(Move::Back),
+        _ => None,
+    }
+}
+
+/// Cancels each key that moves the story, so that the element can keep it from a deck of slides.
 pub(super) fn figure_keys(ctx: &Context<PlayerView>) -> Callback<KeyboardEvent> {
     let run = ctx.props().run.clone();
     ctx.link().batch_callback(move |event: KeyboardEvent| {
-        let to = move_of_key(&event)?;
+        let to = move_of_key(&event).or_else(|| move_of_remote(&event))?;
         let moves = run.story(|story| {
             story
                 .walkthrough()

@@ -102,6 +102,7 @@ fn environment(props: &Props) -> Environment {
         is_covered: props.is_covered,
         time_slice: || Box::new(time_slice()),
         tasks: sheets::GUIDE.get().map(|part| part.tasks),
+        begin_attack: dialogs::ANALYSES.get().map(|part| part.begin_attack),
         narration: STAGE.get().map(|part| part.narration),
         make_table: TABLES.get(),
         judge: HISTORY.get().map(|part| part.judge),
@@ -218,6 +219,7 @@ fn content(screen: &Screen<'_>, stage: &Stage) -> Html {
             <>{ shown }</>
             if player.awaits_narration() { <div class="awaited">{ screen.wait_for(&STAGE) }</div> }
             if player.awaits_tasks() { <div class="awaited">{ screen.wait_for(&sheets::GUIDE) }</div> }
+            if player.awaits_attacker() { <div class="awaited">{ screen.wait_for(&dialogs::ANALYSES) }</div> }
             <>{ dialogs::draw(screen) }</>
         </>
     }

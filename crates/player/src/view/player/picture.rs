@@ -8,7 +8,7 @@ use super::PlayerView;
 use crate::parts::part;
 use crate::player::mode::Mode;
 
-const PARTS: [&str; 3] = [".caption", ".history-panel", ".rerun"];
+const PARTS: [&str; 4] = [".caption", ".request-strips", ".history-panel", ".rerun"];
 /// The suggestion names a button, which a picture doesn't have.
 const STAGE_CONTROLS: &str = "button, .button, [data-testid=suggestion]";
 /// A table's copies and files are buttons too, but they contain more than a label.

@@ -61,8 +61,14 @@ fn recap(buttons: Html) -> Html {
         <>
             <ul class="recap" tabindex="-1" autofocus=true data-testid="recap">
                 <li><b>{ "Redundancy" }</b>{ " removes a single point of failure." }</li>
-                <li><b>{ "Failover" }</b>{ " replaces a dead primary." }</li>
-                <li><b>{ "Replication" }</b>{ " copies every change, even mistakes." }</li>
+                <li>
+                    <b>{ "Failover" }</b>{ " replaces a dead primary. " }
+                    <a href="#/course/failover" data-testid="guide-failover">{ "Watch a standby take over" }</a>
+                </li>
+                <li>
+                    <b>{ "Replication" }</b>{ " copies every change, even mistakes. " }
+                    <a href="#/course/redundancy-for-speed" data-testid="guide-load">{ "Watch replicas share the load" }</a>
+                </li>
                 <li><b>{ "Backups" }</b>{ " undo mistakes." }</li>
             </ul>
             <div class="actions">

@@ -1,13 +1,8 @@
-//! The panel that searches for a failure. The simple view and the lab each put it into a dialog of their own.
+//! The panel that searches for a failure. A story and the lab each put it into a dialog of their own.
 
-mod cost;
 mod form;
-mod game;
 mod outcome;
-mod rerun;
-#[cfg(test)]
-mod tests;
-mod verdict;
+pub(super) mod report;
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -17,11 +12,12 @@ use replicarium_scenario::{Override, Scenario};
 use replicarium_session::analysis::Progress;
 use yew::prelude::*;
 
-use self::form::Change;
-use self::game::{Game, Work};
 use super::time_slice::{NextSlice, time_slice};
+use crate::search::form::Change;
+use crate::search::game::{Game, Work};
+use crate::search::verdict;
 pub use crate::searched::Searched;
-use crate::searched::{RERUN, Shared, given};
+use crate::searched::Shared;
 
 /// The title of its dialog.
 pub const TITLE: &str = "Try to break it";
@@ -140,8 +136,8 @@ impl Component for SearchPanel {
                 </div>
                 <details>
                     <summary data-testid="search-details">{ "Details" }</summary>
-                    <div class="search-result">{ outcome::details(&game) }</div>
-                    { game.form.draw(&game.session, &send.reform(Input::Change)) }
+                    <>{ game.report().as_ref().map(report::draw) }</>
+                    { form::draw(&game.form, &game.session, &send.reform(Input::Change)) }
                 </details>
             </div>
         }

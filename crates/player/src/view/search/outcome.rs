@@ -1,16 +1,12 @@
 //! What a search has found, what it has tried, and the rounds so far.
 
-use std::sync::Arc;
-
-use gloo::file::Blob;
-use replicarium_scenario::Scenario;
 use replicarium_session::analysis::SearchResult;
 use replicarium_session::command_label;
-use replicarium_stage::export::download;
 use yew::prelude::*;
 
-use super::game::{Game, RemedyResult, Round};
-use super::{FIX, Input, verdict};
+use super::{FIX, Input};
+use crate::search::game::{Game, RemedyResult, Round};
+use crate::search::verdict;
 use crate::story::in_plain_words;
 
 fn button(id: &'static str, label: String, is_next: bool, input: Input, send: &Callback<Input>) -> Html {
@@ -54,25 +50,6 @@ pub(super) fn draw(result: &SearchResult, game: &Game, send: &Callback<Input>) -
     }
 }
 
-pub(super) fn details(game: &Game) -> Html {
-    let Some(Ok(result)) = &game.result else { return Html::default() };
-    let view = game.session.view();
-    let found = result.counterexample.as_ref();
-    html! {
-        <>
-            if let Some(found) = found {
-                <ol data-testid="search-steps">{ for found.steps.iter().map(|step| html! { <li>{ in_plain_words(&step.text, &view) }</li> }) }</ol>
-            }
-            if found.is_none() && result.sentence != verdict::sentence(result) { <p>{ result.sentence.clone() }</p> }
-            <p data-testid="search-coverage">{ result.coverage.sentences().join(" ") }</p>
-            if let Some(RemedyResult { sentence, remedy: Some(_) }) = &game.remedy { <p data-testid="search-confirmation">{ sentence.clone() }</p> }
-            if let Some(found) = found {
-                <p><button type="button" data-testid="search-save" onclick={save(&found.scenario)}>{ "Save as a scenario" }</button></p>
-            }
-        </>
-    }
-}
-
 /// The last round's result is the panel's headline.
 pub(super) fn rounds(game: &Game, send: &Callback<Input>) -> Html {
     let row = |(number, Round { change, cost, result }): (usize, &Round)| {
@@ -96,11 +73,4 @@ pub(super) fn rounds(game: &Game, send: &Callback<Input>) -> Html {
             }
         </>
     }
-}
-
-fn save(scenario: &Arc<Scenario>) -> Callback<MouseEvent> {
-    let scenario = Arc::clone(scenario);
-    Callback::from(move |_| {
-        let _ = download(&scenario.file_name(), Blob::new_with_options(&*scenario.source, Some("application/toml")));
-    })
 }

@@ -4,7 +4,7 @@ use replicarium_session::{LinkError, Session};
 use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
 use yew::prelude::*;
 
-use super::props::Host;
+use super::props::{Host, OwnDemo, Props};
 use crate::demo::snippet::{Site, Target};
 use crate::options::STORY_SERVERS_LIMIT;
 use crate::story::{list, short_name};
@@ -29,10 +29,12 @@ fn no_link(error: &LinkError) -> Html {
 }
 
 /// The fields for a run as it is.
-pub(super) fn of_run(session: &Session, host: Host) -> Html {
+pub(super) fn of_run(Props { run, host, pictures, .. }: &Props, demo_controls: Html) -> Html {
+    let session = &run.session;
+    let host = *host;
     let link = match session.to_checked_link() {
         Ok(link) => link,
-        Err(error) => return no_link(&error),
+        Err(error) => return html! { <>{ no_link(&error) }{ pictures.emit(None) }{ demo_controls }</> },
     };
     let scenario = session.scenario();
     let is_example = scenario.is_built_in() && session.commands().is_empty() && session.seed() == scenario.seed;
@@ -49,21 +51,38 @@ pub(super) fn of_run(session: &Session, host: Host) -> Html {
             if !big.is_empty() {
                 <p class="share-warning">{ format!("Large files don't fit into a link. It has a placeholder for {}.", list(&big, big.len(), "files")) }</p>
             }
+            <>{ pictures.emit(None) }</>
+            { demo_controls }
             { snippets(session, &target) }
         </>
     }
 }
 
 /// The fields that share a run as a story with steps.
-pub(super) fn of_story(session: &Session, is_table: bool) -> Html {
+pub(super) fn of_story(session: &Session, is_table: bool, props: &Props, demo_controls: Html) -> Html {
     let link = match session.to_checked_link() {
         Ok(link) => link,
-        Err(error) => return no_link(&error),
+        Err(error) => return html! { <>{ no_link(&error) }{ props.pictures.emit(None) }{ demo_controls }</> },
     };
     let target = story(link.clone(), is_table);
     let fits = session.view().servers.len() <= STORY_SERVERS_LIMIT;
     let address = if fits { site().link(&target) } else { site().lab_link(&link) };
-    html! { <><Field id="link" label="A link to your demo" text={address} />{ snippets(session, &target) }</> }
+    let scenario = session.scenario();
+    let demo = fits.then(|| OwnDemo { link, is_table, title: scenario.title.clone(), slug: scenario.slug.clone() });
+    html! {
+        <>
+            <Field id="link" label="A link to your demo" text={address.clone()} />
+            <>{ props.pictures.emit(demo) }</>
+            if fits && props.host != Host::Front {
+                <p class="share-note">
+                    { "For a picture of each step or a handout, " }
+                    <a href={address} target="_blank" data-testid="share-open-demo">{ "open your demo" }</a>{ " and press “Save or print”." }
+                </p>
+            }
+            { demo_controls }
+            { snippets(session, &target) }
+        </>
+    }
 }
 
 fn snippets(session: &Session, target: &Target) -> Html {

@@ -8,14 +8,14 @@ mod storage;
 
 use yew::prelude::*;
 
-pub use self::props::{Host, Page, Props, RunSnapshot};
+pub use self::props::{Host, OwnDemo, Page, Props, RunSnapshot};
 pub use self::storage::edited_steps;
 
 /// The content of a dialog.
 pub fn draw(props: Props) -> Html {
     let key = props.page.title();
     let content = match props.page {
-        _ if props.host == Host::Exercise => links::of_run(&props.run.session, props.host),
+        _ if props.host == Host::Exercise => links::of_run(&props, Html::default()),
         Page::Caption | Page::Steps => html! { <editor::Editor {key} ..props /> },
         Page::Preview | Page::Share | Page::File => html! { <output::Output {key} ..props /> },
     };

@@ -113,9 +113,8 @@ impl Component for Output {
             Page::File => html! { <>{ self.step_warnings() }{ self.file(ctx) }</> },
             _ => html! {
                 <>
-                    { self.summary(ctx) }
                     { self.step_warnings() }
-                    <div class="sharing">{ self.links(props) }</div>
+                    <div class="sharing">{ self.links(props, self.summary(ctx)) }</div>
                     { self.file(ctx) }
                 </>
             },
@@ -155,14 +154,14 @@ impl Output {
         }
     }
 
-    fn links(&self, props: &Props) -> Html {
+    fn links(&self, props: &Props, demo_controls: Html) -> Html {
         match self.story() {
             Some(story) if self.wants_steps => {
-                html! { <key="story">{ replaced_contents(story) }{ links::of_story(&story.session, self.is_table == Some(true)) }</> }
+                html! { <key="links">{ replaced_contents(story) }{ links::of_story(&story.session, self.is_table == Some(true), props, demo_controls) }</> }
             }
             // A link that was copied now would lack the steps.
-            None if self.result.is_none() && self.steps > self.left_out => Html::default(),
-            _ => html! { <key="run">{ links::of_run(&props.run.session, props.host) }</> },
+            None if self.result.is_none() && self.steps > self.left_out => demo_controls,
+            _ => html! { <key="links"><></>{ links::of_run(props, demo_controls) }</> },
         }
     }
 

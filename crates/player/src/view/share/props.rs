@@ -88,6 +88,15 @@ impl fmt::Debug for RunSnapshot {
     }
 }
 
+/// A demo that the visitor has made.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OwnDemo {
+    pub(in crate::view) link: String,
+    pub(in crate::view) is_table: bool,
+    pub(in crate::view) title: String,
+    pub(in crate::view) slug: String,
+}
+
 /// The properties of a share dialog.
 #[derive(Debug, PartialEq, Properties)]
 pub struct Props {
@@ -103,4 +112,6 @@ pub struct Props {
     pub close: Callback<()>,
     /// Asks to advance the run to this time.
     pub advance: Callback<Time>,
+    /// Draws the ways to save pictures, which follow the link. It gets the demo that the link opens, if any.
+    pub pictures: Callback<Option<OwnDemo>, Html>,
 }

@@ -9,6 +9,7 @@ use replicarium_engine::world::ServerStatus;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_stage::geometry::Point;
 use replicarium_stage::layout::Adjustments;
+use replicarium_stage::requests;
 use replicarium_stage::scene::{Scene, Topology};
 use replicarium_stage::view::diagrams::{self, Diagrams};
 use replicarium_stage::view::{Controls, Stage};
@@ -103,6 +104,7 @@ fn draw(screen: &Screen<'_>, story: &Story, stage: &Stage) -> Html {
     html! {
         <>
             { above }
+            { requests::draw(run.scene().requests.as_ref(), &run.shown().comparison) }
             { picture }
             { history::HISTORY.get().map(|history| (history.draw)(run, Some(&screen.callback(StoryMessage::SeekTime)))) }
             { notices(screen, story) }

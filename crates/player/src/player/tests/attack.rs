@@ -1,0 +1,96 @@
+//! *Try to break it* in free play.
+
+use replicarium_engine::sim::Content;
+use replicarium_engine::world::Command;
+
+use super::visitor::Visitor;
+use super::{S1, S2, S3};
+use crate::action::Action;
+use crate::board::request::Request;
+use crate::board::trial::Trial;
+use crate::player::dialog::Dialog;
+use crate::player::message::{FreePlayMessage, Message, RunMessage, SearchMessage};
+
+fn attack(visitor: &mut Visitor) -> Vec<String> {
+    visitor.send(SearchMessage::Begin);
+    visitor.wait()
+}
+
+fn trial(visitor: &Visitor) -> &Trial {
+    visitor.free_play().picture().table.trials.current.as_ref().expect("a trial is shown")
+}
+
+#[test]
+fn an_attack_names_the_lost_contents_changes_nothing_and_fails_after_its_fix() {
+    let mut visitor = Visitor::after_opening();
+    let before = visitor.session().trace_hash();
+    let captions = attack(&mut visitor);
+    assert_eq!(
+        captions,
+        [
+            "The attack runs on a copy of your cluster. First: kill S1.",
+            "You would lose draft.txt, which says “Dear Ann,”."
+        ]
+    );
+    assert_eq!(
+        (&trial(&visitor).lost[..], &trial(&visitor).surviving[..]),
+        (&["draft.txt".to_owned()][..], &["notes.txt".to_owned()][..])
+    );
+    assert_eq!(visitor.session().trace_hash(), before);
+    visitor.send(FreePlayMessage::ShowReport);
+    assert!(matches!(visitor.player.dialog(), Some(Dialog::Report(report)) if report.confirmation.is_some()));
+    visitor.send(Message::Close);
+
+    assert_eq!(
+        visitor.advice().text,
+        "A tested fix: keep 3 copies of draft.txt and refuse writes with fewer than 2 servers in sync."
+    );
+    visitor.accept("Fix it and try again");
+    assert_eq!(
+        (visitor.caption().as_str(), &trial(&visitor).killed[..]),
+        ("The same attack now loses nothing.", &[S1][..])
+    );
+    visitor.accept("Search for another");
+    assert!(visitor.caption().starts_with("The search lost no write in 3 runs"), "{}", visitor.caption());
+    visitor.accept("Allow 2 kills");
+    assert_eq!(trial(&visitor).killed.len(), 2);
+    visitor.send(RunMessage::Undo);
+    assert_eq!(visitor.row("draft.txt").holders, [S1]);
+}
+
+#[test]
+fn an_attack_spares_the_dead_and_its_fix_replaces_them() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Kill { server: S1 });
+    visitor.wait();
+    visitor.give(Command::Kill { server: S2 });
+    visitor.wait();
+    attack(&mut visitor);
+    assert_eq!(trial(&visitor).killed, [S3]);
+    assert_eq!(visitor.caption(), "You would lose notes.txt, which says “Meet at 7”.");
+    assert!(visitor.advice().text.starts_with("A tested fix: add"), "{}", visitor.advice().text);
+    visitor.accept("Fix it and try again");
+    assert_eq!(trial(&visitor).surviving, ["notes.txt"]);
+}
+
+#[test]
+fn two_copies_lose_a_write_that_only_one_has_got() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(visitor.row("draft.txt").copy_to(S2));
+    let captions = attack(&mut visitor);
+    assert_eq!(trial(&visitor).outdated, ["draft.txt"], "{captions:?}");
+    assert_eq!(visitor.caption(), "You would lose “Buy coffee”, the latest write to draft.txt.");
+    // The table's buttons are those of the real cluster.
+    visitor.send(Message::Request(Request::OpenMenu(S1)));
+    assert_eq!(visitor.row("draft.txt").content_on(S1), Some(&Content::new(b"Dear Ann,\n")));
+}
+
+#[test]
+fn a_cluster_without_files_is_not_called_safe() {
+    let mut visitor = Visitor::after_opening();
+    for file in ["notes.txt", "draft.txt"] {
+        visitor.send(RunMessage::Act(Action::Give(Command::Delete { file: file.to_owned() })));
+    }
+    attack(&mut visitor);
+    assert_eq!(visitor.caption(), "There is nothing to attack. Write a new file first.");
+}

@@ -1,0 +1,181 @@
+//! Searches for a way to lose a write in the cluster on the screen, and for a fix. The visitor's run stays as it is.
+
+use replicarium_engine::replication::counted;
+use replicarium_scenario::TimedCommand;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Progress, Search, SearchGoal, SearchResult, SearchSettings};
+
+use super::fix::{FixProgress, FixSearch};
+use super::replay::{Replay, commands_of};
+use super::report::Report;
+use super::verdict;
+use crate::board::Board;
+use crate::board::trial::{AttackStep, Fix, Loss};
+use crate::story::in_plain_words;
+
+const SCHEDULES: u64 = 1_000;
+/// A fix is confirmed with this share of the schedules.
+const CONFIRMING_DIVISOR: u64 = 10;
+
+/// What an attack should try.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Order {
+    /// How many servers it may kill.
+    pub(crate) kills: usize,
+    /// The attack to repeat. Without one, it searches.
+    pub(crate) repeated: Option<Vec<TimedCommand>>,
+}
+
+/// An attack, as the table plays it.
+#[derive(Clone, Debug)]
+pub(crate) struct Attack {
+    /// Their times are counted from the start of the attack.
+    pub(crate) commands: Vec<TimedCommand>,
+    /// There is at least one.
+    pub(crate) steps: Vec<AttackStep>,
+    pub(crate) losses: Vec<Loss>,
+}
+
+/// What an attacker has just found out.
+pub(crate) enum Finding {
+    Progress(Progress),
+    Attack(Attack, Option<Report>),
+    /// The fix with how it was tested, if there is one.
+    Fix(Option<(Fix, String)>),
+    Nothing {
+        /// What was tried.
+        sentence: String,
+        can_kill_more: bool,
+        report: Option<Report>,
+    },
+}
+
+/// The work behind an attack. Its type is hidden, so that its code is downloaded on demand.
+pub(crate) trait Attacker {
+    /// Works while `has_time` returns true. None once there is nothing more to find.
+    fn go_on(&mut self, has_time: &mut dyn FnMut() -> bool) -> Option<Finding>;
+}
+
+pub(crate) type BeginAttack = fn(&Session, Order) -> Box<dyn Attacker>;
+
+pub(crate) const BEGIN_ATTACK: BeginAttack = |session, order| begin(session, order, SCHEDULES);
+
+pub(crate) fn begin(session: &Session, Order { kills, repeated }: Order, schedules: u64) -> Box<dyn Attacker> {
+    let mut settings = SearchSettings::default();
+    settings.goals = vec![SearchGoal::LostWrite];
+    settings.lost_disks = kills;
+    settings.schedules = schedules;
+    // They write a file of their own, which the table doesn't have.
+    settings.runs_loads = false;
+    let phase = repeated.map_or(Phase::Beginning, Phase::Repeating);
+    Box::new(Work { session: session.clone(), settings, phase })
+}
+
+enum Phase {
+    Beginning,
+    Searching(Box<Search>),
+    Repeating(Vec<TimedCommand>),
+    Fixing(Box<FixSearch>),
+    Ended,
+}
+
+struct Work {
+    session: Session,
+    settings: SearchSettings,
+    phase: Phase,
+}
+
+impl Attacker for Work {
+    fn go_on(&mut self, has_time: &mut dyn FnMut() -> bool) -> Option<Finding> {
+        let waiting = Finding::Progress(Progress { done: 0, total: 0 });
+        Some(match std::mem::replace(&mut self.phase, Phase::Ended) {
+            Phase::Beginning => self.begin_search().map_or_else(refusal, |()| waiting),
+            Phase::Searching(mut search) => match search.go_on(has_time) {
+                Some(progress) => {
+                    self.phase = Phase::Searching(search);
+                    Finding::Progress(progress)
+                }
+                None => match search.result() {
+                    Ok(result) => self.conclude(&result?),
+                    Err(error) => refusal(format!("That isn't possible: {error}.")),
+                },
+            },
+            Phase::Repeating(commands) => {
+                let replay = Replay::of(&commands, &self.session);
+                if replay.is_complete { self.found(commands, replay, None) } else { refusal(OTHER_CLUSTER.to_owned()) }
+            }
+            Phase::Fixing(mut fixes) => match fixes.go_on(has_time) {
+                FixProgress::Open => {
+                    self.phase = Phase::Fixing(fixes);
+                    waiting
+                }
+                FixProgress::Found(fix, confirmation) => Finding::Fix(Some((fix, confirmation))),
+                FixProgress::None => Finding::Fix(None),
+            },
+            Phase::Ended => return None,
+        })
+    }
+}
+
+const OTHER_CLUSTER: &str = "The same attack isn't possible in this cluster.";
+
+fn refusal(sentence: String) -> Finding {
+    Finding::Nothing { sentence, can_kill_more: false, report: None }
+}
+
+impl Work {
+    fn begin_search(&mut self) -> Result<(), String> {
+        let board = Board::now(&self.session);
+        let is_intact =
+            |file| self.session.world().acknowledged(file).is_some() && self.session.world().lost_write(file).is_none();
+        if !board.files().any(|row| row.exists() && is_intact(row.file)) {
+            return Err("There is nothing to attack. Write a new file first.".to_owned());
+        }
+        let search = Search::new(&self.session, self.settings.clone());
+        self.phase = Phase::Searching(Box::new(search.map_err(|error| format!("That isn't possible: {error}."))?));
+        Ok(())
+    }
+
+    fn conclude(&mut self, result: &SearchResult) -> Finding {
+        let view = self.session.view();
+        let report = Report::of(result, &view);
+        let Some(found) = &result.counterexample else {
+            let can_kill_more = verdict::next_level(result).is_some();
+            return Finding::Nothing { sentence: what_was_tried(result), can_kill_more, report: Some(report) };
+        };
+        let report = Some(Report { summary: Some(in_plain_words(&found.why, &view)), ..report });
+        let commands = commands_of(found, &self.session);
+        let replay = Replay::of(&commands, &self.session);
+        if replay.losses.is_empty() {
+            // A loss that the table can't play must still be reported.
+            return Finding::Nothing { sentence: verdict::sentence(result), can_kill_more: false, report };
+        }
+        self.found(commands, replay, report)
+    }
+
+    fn found(
+        &mut self,
+        commands: Vec<TimedCommand>,
+        Replay { steps, losses, .. }: Replay,
+        report: Option<Report>,
+    ) -> Finding {
+        if !losses.is_empty() {
+            let files = losses.iter().map(|loss| loss.file.clone()).collect();
+            let mut settings = self.settings.clone();
+            settings.schedules = (settings.schedules / CONFIRMING_DIVISOR).max(1);
+            self.phase =
+                Phase::Fixing(Box::new(FixSearch::new(self.session.clone(), commands.clone(), files, settings)));
+        }
+        Finding::Attack(Attack { commands, steps, losses }, report)
+    }
+}
+
+fn what_was_tried(result: &SearchResult) -> String {
+    let coverage = &result.coverage;
+    if coverage.fatal_disks().is_some_and(|fatal| fatal <= coverage.lost_disks) {
+        return verdict::sentence(result);
+    }
+    let runs = counted(coverage.schedules, "run");
+    let kills = counted(coverage.lost_disks as u64, "kill");
+    format!("The search lost no write in {runs} with crashes, network faults and at most {kills} each.")
+}

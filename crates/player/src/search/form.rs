@@ -1,0 +1,66 @@
+//! The settings of a search.
+
+use replicarium_engine::replication::Property;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Search, SearchError, SearchFault, SearchGoal, SearchSettings};
+
+#[derive(Clone, Copy)]
+pub(crate) enum Change {
+    Goal(SearchGoal),
+    Kind(SearchFault),
+    Faults(usize),
+    LostDisks(usize),
+    Schedules(usize),
+    FromNow,
+}
+
+pub(crate) fn goals(session: &Session) -> Vec<SearchGoal> {
+    let can_diverge = session.description().has(Property::CanDiverge);
+    SearchGoal::ALL.iter().copied().filter(|goal| can_diverge || *goal != SearchGoal::Divergence).collect()
+}
+
+pub(crate) struct Form {
+    pub(crate) settings: SearchSettings,
+    pub(crate) kinds: Vec<SearchFault>,
+    pub(crate) schedules: usize,
+    pub(crate) is_from_now: bool,
+}
+
+impl Form {
+    /// A run that the user has changed is searched from now, since the changes may be part of its design. A game
+    /// is only about lost writes and stopped service, unless the visitor asks for more.
+    pub(crate) fn new(session: &Session, is_game: bool) -> Self {
+        let is_from_now = session.given() > 0;
+        let mut settings = SearchSettings::default();
+        settings.goals = if is_game { vec![SearchGoal::LostWrite, SearchGoal::Outage] } else { goals(session) };
+        let schedules = usize::try_from(settings.schedules).unwrap_or(usize::MAX);
+        Self { settings, kinds: session.usual_faults(), schedules, is_from_now }
+    }
+
+    pub(crate) fn apply(&mut self, change: Change) {
+        match change {
+            Change::Goal(goal) => toggle(&mut self.settings.goals, goal),
+            Change::Kind(kind) => toggle(&mut self.kinds, kind),
+            Change::Faults(count) => self.settings.faults = count,
+            Change::LostDisks(count) => self.settings.lost_disks = count,
+            Change::Schedules(count) => self.schedules = count,
+            Change::FromNow => self.is_from_now = !self.is_from_now,
+        }
+    }
+
+    /// The search, and its number of schedules.
+    pub(crate) fn begin(&self, session: &Session) -> Result<(Search, usize), SearchError> {
+        let mut settings = self.settings.clone();
+        settings.kinds = Some(self.kinds.clone());
+        settings.schedules = self.schedules as u64;
+        let begin = if self.is_from_now { Search::new } else { Search::from_start };
+        Ok((begin(session, settings)?, self.schedules))
+    }
+}
+
+fn toggle<T: PartialEq>(chosen: &mut Vec<T>, item: T) {
+    match chosen.iter().position(|other| *other == item) {
+        Some(index) => drop(chosen.remove(index)),
+        None => chosen.push(item),
+    }
+}

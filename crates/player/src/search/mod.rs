@@ -1,0 +1,13 @@
+//! *Try to break it*, without a browser: an [`attack`] on free play's cluster, and the [`game`] of stories and the lab.
+
+pub(crate) mod attack;
+pub(crate) mod cost;
+mod fix;
+pub(crate) mod form;
+pub(crate) mod game;
+mod replay;
+pub(crate) mod report;
+mod rerun;
+#[cfg(test)]
+mod tests;
+pub(crate) mod verdict;

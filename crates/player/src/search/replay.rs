@@ -1,0 +1,141 @@
+//! Plays an attack in a copy of the visitor's run, and keeps a picture of each step.
+
+use std::rc::Rc;
+
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, Time};
+use replicarium_engine::world::{Command, Direction};
+use replicarium_scenario::TimedCommand;
+use replicarium_session::analysis::Counterexample;
+use replicarium_session::{Session, command_label};
+use replicarium_stage::scene::short_text;
+use replicarium_stage::words::shortened;
+
+use crate::board::Board;
+use crate::board::row::{CellState, Row};
+use crate::board::trial::{AttackStep, Loss, Trial};
+use crate::story::short_name;
+
+/// The time after the last command in which a loss would have shown.
+const SETTLING: Span = Span::from_millis(3_000);
+const TEXT_CHARACTERS: usize = 28;
+
+/// The commands that a search has added to a run. Their times are counted from its present.
+pub(super) fn commands_of(found: &Counterexample, session: &Session) -> Vec<TimedCommand> {
+    let clock = session.now().since(session.start());
+    let added = found.scenario.plan.iter().skip(session.command_history().len());
+    added.map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(Time::ZERO + clock), ..timed.clone() }).collect()
+}
+
+pub(super) struct Replay {
+    pub(super) steps: Vec<AttackStep>,
+    pub(super) losses: Vec<Loss>,
+    /// Whether the cluster has accepted every command. If not, a survival proves nothing.
+    pub(super) is_complete: bool,
+}
+
+impl Replay {
+    pub(super) fn of(commands: &[TimedCommand], real: &Session) -> Self {
+        let board = Board::now(real);
+        let mut session = real.clone();
+        let mut replay = Self { steps: Vec::new(), losses: Vec::new(), is_complete: true };
+        let mut trial = Trial::default();
+        let mut rows = board.rows.clone();
+        for (index, timed) in commands.iter().enumerate() {
+            session.advance(real.now() + timed.at.since(Time::ZERO));
+            rows = with_copies(&rows, &session, &trial);
+            if session.apply(timed.command.clone()).is_err() {
+                replay.is_complete = false;
+                continue;
+            }
+            note_fault(&mut trial, &timed.command);
+            let end = commands.get(index + 1).map_or(timed.at + SETTLING, |next| next.at);
+            session.advance(real.now() + end.since(Time::ZERO));
+            rows = with_copies(&rows, &session, &trial);
+            replay.steps.push(AttackStep { label: label(&timed.command), rows: rows.clone(), trial: trial.clone() });
+        }
+        replay.judge(&board, real, &session);
+        replay
+    }
+
+    /// Gives the last step its verdicts.
+    fn judge(&mut self, board: &Board, real: &Session, after: &Session) {
+        let Some(AttackStep { trial, .. }) = self.steps.last_mut() else { return };
+        for row in board.files().filter(|row| row.exists()) {
+            let copies = after.world().ledger_row(row.file).copies;
+            let is_gone = copies.iter().all(|(_, health)| *health == CopyHealth::Missing);
+            let is_intact = copies.iter().any(|(_, health)| *health == CopyHealth::Fresh);
+            let loss = loss_of(row, is_gone, real, after);
+            match &loss {
+                Some(_) if is_gone => trial.lost.push(row.name.clone()),
+                Some(_) => trial.outdated.push(row.name.clone()),
+                None if is_intact => trial.surviving.push(row.name.clone()),
+                None => {}
+            }
+            self.losses.extend(loss);
+        }
+    }
+}
+
+fn loss_of(row: &Row, is_gone: bool, real: &Session, after: &Session) -> Option<Loss> {
+    let earlier = real.lost_writes(row.file);
+    let lost = after.lost_writes(row.file).into_iter().rfind(|lost| !earlier.contains(lost))?;
+    let content = after.written_by(lost.operation);
+    Some(Loss {
+        file: row.name.clone(),
+        text: content.and_then(short_text).map(|text| shortened(&text, TEXT_CHARACTERS)),
+        is_whole_file: is_gone,
+        is_in_backup: content.is_some() && content == row.backup.as_ref(),
+    })
+}
+
+/// The rows with the trial's copies. A killed server keeps its last ones, which the table strikes out.
+fn with_copies(rows: &[Rc<Row>], session: &Session, trial: &Trial) -> Vec<Rc<Row>> {
+    let board = Board::now(session);
+    let in_trial = |file: FileId| board.rows.iter().find(|row| row.file == file);
+    let updated = |row: &Rc<Row>| {
+        let Some(changed) = in_trial(row.file) else { return Rc::clone(row) };
+        let mut row = Row { recent: changed.recent.clone(), ..Row::clone(row) };
+        for cell in row.cells.iter_mut().filter(|cell| !trial.killed.contains(&cell.server)) {
+            let other = changed.cells.iter().find(|other| other.server == cell.server);
+            let is_copy = |state: &CellState| matches!(state, CellState::Copy { .. });
+            if let Some(other) = other.filter(|other| is_copy(&other.state) || is_copy(&cell.state)) {
+                cell.state = other.state.clone();
+            }
+        }
+        Rc::new(row)
+    };
+    rows.iter().map(updated).collect()
+}
+
+fn note_fault(trial: &mut Trial, command: &Command) {
+    let mut disturb = |server: ServerId, word| trial.disturbed.push((server, word));
+    match command {
+        Command::Kill { server } | Command::Wipe { server } => trial.killed.push(*server),
+        Command::Crash { server } | Command::CrashProcess { server } => disturb(*server, CRASHED),
+        Command::Pause { server } => disturb(*server, "if paused"),
+        Command::Partition { side, direction: Direction::Both } => {
+            if let [NodeId::Server(server)] = side[..] {
+                disturb(server, CUT_OFF);
+            }
+        }
+        Command::Restart { server } | Command::Resume { server } => {
+            trial.disturbed.retain(|(other, _)| other != server)
+        }
+        Command::HealAll => trial.disturbed.retain(|(_, word)| *word != CUT_OFF),
+        _ => {}
+    }
+}
+
+const CRASHED: &str = "if crashed";
+const CUT_OFF: &str = "if cut off";
+
+fn label(command: &Command) -> String {
+    match &*command.plain() {
+        Command::Write { file, content, .. } if short_text(content).is_some() => {
+            format!("write “{}” to {}", short_text(content).unwrap_or_default(), short_name(file))
+        }
+        Command::Partition { side, direction: Direction::Both } if side.len() == 1 => format!("cut off {}", side[0]),
+        plain => command_label(plain),
+    }
+}

@@ -1,0 +1,54 @@
+//! The results beside the client.
+
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::text::listed;
+use replicarium_stage::countdown::Countdown;
+use replicarium_stage::excerpt::Excerpt;
+use replicarium_stage::service_queue::ServiceQueue;
+use yew::prelude::*;
+
+use crate::board::result::ClientResult;
+use crate::table::Table;
+
+/// "from S3", for a read.
+fn source(result: &ClientResult, table: &Table) -> Option<String> {
+    let mut servers: Vec<ServerId> = result.outcome.read_from.clone();
+    servers.sort_unstable();
+    servers.dedup();
+    let names: Vec<String> = servers.into_iter().map(|server| table.board.names.label(server)).collect();
+    (!names.is_empty()).then(|| format!("from {}", listed(&names)))
+}
+
+pub(super) fn draw(result: &ClientResult, table: &Table) -> Html {
+    let ClientResult { client, name, outcome } = result;
+    html! {
+        <div key={client.0} class={classes!("told", outcome.tone)} data-testid={format!("told-{client}")}>
+            if table.results.len() > 1 { <small>{ format!("{name}: ") }</small> }
+            <b dir="auto">{ Excerpt::of_label(&outcome.subject).draw() }</b>
+            <span>{ outcome.status.clone() }</span>
+            if let Some(source) = source(result, table) { <small>{ source }</small> }
+            if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }
+        </div>
+    }
+}
+
+/// What a screen reader finds in place of the drawing above the columns.
+pub(super) fn in_words(table: &Table) -> String {
+    let mut sentences = Vec::new();
+    for result @ ClientResult { name, outcome, .. } in &table.results {
+        let parts = [
+            Some(outcome.subject.clone()),
+            Some(outcome.status.clone()),
+            source(result, table),
+            outcome.earlier_loss.clone(),
+        ];
+        sentences.push(format!("{name}: {}.", parts.into_iter().flatten().collect::<Vec<_>>().join(", ")));
+    }
+    for wait in &table.waits {
+        let countdown = wait.countdown.as_ref().map(Countdown::description);
+        for words in countdown.into_iter().chain(wait.queue.as_ref().map(ServiceQueue::description)) {
+            sentences.push(format!("{}: {words}.", table.board.names.label(wait.server)));
+        }
+    }
+    sentences.join(" ")
+}
