@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use replicarium_engine::replication::GroupPlacement;
 use replicarium_engine::sim::{NodeId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{FileDescription, MessageKind, ServerStatus, ServerView, View};
@@ -125,7 +126,10 @@ fn has_spare(failed: ServerId, session: &Session, view: &View) -> bool {
         let is_member = |server| file.holders.iter().any(|holder| holder.server == server && holder.is_member);
         let is_spare = |server: &ServerView| server.status == ServerStatus::Up && !is_member(server.id);
         let is_fixed = file.wanted.is_none() && session.world().fixed_servers(file.group).is_some();
-        is_member(failed) && !is_fixed && view.servers.iter().any(is_spare)
+        // The ring's members are only the servers that answer.
+        let members = file.holders.iter().filter(|holder| holder.is_member).count();
+        let is_short = matches!(file.placement, GroupPlacement::Ring { factor, .. } if members < usize::from(factor));
+        (is_member(failed) || is_short) && !is_fixed && view.servers.iter().any(is_spare)
     };
     let stored = view.ledger.rows.iter().filter(|row| row.verdict.is_intact() && row.verdict != Verdict::Deleted);
     stored.filter_map(|row| session.describe(row.file)).any(can_move)

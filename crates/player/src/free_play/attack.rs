@@ -77,6 +77,14 @@ impl AttackRun {
         *step > before
     }
 
+    /// Returns whether there are steps to play again.
+    pub(super) fn rewind(&mut self) -> bool {
+        let Phase::Playing { shown_ms, step, .. } = &mut self.phase else { return false };
+        *shown_ms = 0.0;
+        *step = 0;
+        true
+    }
+
     pub(super) fn claims(&self) -> Vec<Claim> {
         let fact = match &self.phase {
             Phase::Fixing | Phase::Searching(_) => AttackFact::Searching,

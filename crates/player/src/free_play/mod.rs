@@ -266,6 +266,10 @@ impl FreePlay {
     }
 
     pub(crate) fn rewind(&mut self) {
+        if self.attack.as_mut().is_some_and(AttackRun::rewind) {
+            self.announcer.restart();
+            return self.show_jump();
+        }
         self.seek(origin::replay_start(&self.session));
     }
 

@@ -27,7 +27,7 @@ pub(crate) fn toolbar() -> [Control; 3] {
     ]
 }
 
-/// The buttons in the caption of an attack.
+/// The buttons beside the caption of an attack.
 pub(crate) fn attack_controls(free_play: &FreePlay) -> Vec<Control> {
     let details =
         free_play.attack_report().map(|_| Control::new("attack-details", "Details", FreePlayMessage::ShowReport));

@@ -60,7 +60,9 @@ pub(super) fn ServerCard(props: &Props) -> Html {
     let (size, narrowest) = match node.style {
         Style::Roomy(_) => ("roomy", 215.0),
         Style::Tight(_) => ("tight", 150.0),
-        Style::Line => ("line", if props.button.is_some() { 215.0 } else { 130.0 }),
+        Style::Line if props.button.is_some() => ("line", 215.0),
+        // The contents of a lone copy say more than an ordinary role.
+        Style::Line => ("line", if card.chips.len() + card.more == 1 { 185.0 } else { 130.0 }),
         Style::Flat => ("flat", 215.0),
         Style::Upright { is_roomy } => (if is_roomy { "upright large" } else { "upright" }, 76.0),
         Style::Box => ("box", 70.0),

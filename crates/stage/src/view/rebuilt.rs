@@ -68,6 +68,7 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> 
             </div>
             <div>{ for slices }</div>
             <div class={classes!("rebuilt-text", has_failed.then_some("unreadable"))} data-box={data_box(text)}>
+                <span class="client">{ "Client" }</span>
                 <b data-testid="rebuilt-state"><bdi>{ short_name(name) }</bdi>{ format!(", {state}") }</b>
                 <b data-testid="shard-count">{ rebuilt.count() }</b>
                 <span data-testid="cost">{ rebuilt.cost() }</span>

@@ -8,7 +8,7 @@ use crate::advice::Offer;
 use crate::free_play::FreePlay;
 use crate::free_play::guide::Topic;
 use crate::player::free_play::{attack_controls, toolbar};
-use crate::player::message::FreePlayMessage;
+use crate::player::message::{Control, FreePlayMessage};
 use crate::story::short_name;
 use crate::view::caption::parts_with;
 use crate::view::terms::{definitions, explained};
@@ -44,13 +44,12 @@ fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let text = |text: &str| verbatim_with(text, &names, explained);
     html! {
         <div class="prompt">
-            <>{ bar(screen, picture.shown_topic) }</>
+            <>{ attack_bar(screen, free_play).or_else(|| bar(screen, picture.shown_topic)) }</>
             <p class="caption">
                 <span data-testid="caption">{ parts_with(&picture.caption(), text) }</span>
                 { " " }
                 <strong data-testid="suggestion">{ text(&advice.text) }</strong>
-                <>{ for attack_controls(free_play).into_iter().map(|control| html! { <key={control.id}>{ screen.button(control.clone(), false) }</> }) }</>
-            </p>
+                </p>
             { offer(screen, advice.offer.clone()) }
         </div>
     }
@@ -71,6 +70,14 @@ fn offer(screen: &Screen<'_>, offer: Option<Offer>) -> Html {
         <button type="button" class={classes!("prompt-offer", (!is_idle).then_some("next"))} aria-disabled={is_idle.then_some("true")}
             data-testid={(!is_idle).then_some("offer")} {onclick} {onkeydown}><span>{ verbatim(&label) }</span></button>
     }
+}
+
+/// It takes the place of the guide's bar.
+fn attack_bar(screen: &Screen<'_>, free_play: &FreePlay) -> Option<Html> {
+    let button = |control: Control| html! { <key={control.id}>{ screen.button(control.clone(), false) }</> };
+    free_play.shows_attack().then(|| {
+        html! { <div class="attack-bar" role="group" aria-label="Attack">{ for attack_controls(free_play).into_iter().map(button) }</div> }
+    })
 }
 
 fn bar(screen: &Screen<'_>, topic: Topic) -> Option<Html> {

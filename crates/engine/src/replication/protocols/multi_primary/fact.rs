@@ -68,7 +68,7 @@ impl Describe for Fact {
 
     fn annotation(&self) -> Option<String> {
         Some(match self {
-            Self::WriteDropped { loser, winner, .. } => format!("dropped {loser}: {winner} has a later timestamp"),
+            Self::WriteDropped { .. } => "dropped the write with the earlier timestamp".to_owned(),
             Self::DuplicateIgnored { .. } => "ignored a duplicate".to_owned(),
             Self::AppliedTwice { .. } => "applied a duplicate".to_owned(),
             Self::Forwarded { home, .. } => format!("only {home} may accept this write"),

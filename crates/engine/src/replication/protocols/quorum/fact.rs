@@ -94,7 +94,7 @@ impl Describe for Fact {
 
     fn annotation(&self) -> Option<String> {
         Some(match self {
-            Self::WriteDropped { loser, winner, .. } => format!("dropped {loser}: {winner} has a later timestamp"),
+            Self::WriteDropped { .. } => "dropped the write with the earlier timestamp".to_owned(),
             Self::HintDelivered { owner, .. } => format!("handed its copy to {owner}"),
             Self::TombstoneExpired { .. } => "the tombstone expired".to_owned(),
             _ => return None,
