@@ -70,7 +70,8 @@ impl Countdown {
 
     fn name(&self) -> &'static str {
         match self.kind {
-            Kind::Timeout | Kind::DrainingTimeout => "timeout",
+            Kind::Timeout => "heartbeats",
+            Kind::DrainingTimeout => "timeout",
             Kind::ExpiredTimeout => "timed out",
             Kind::RepairDelay => "repair delay",
         }
@@ -128,7 +129,7 @@ fn has_spare(failed: ServerId, session: &Session, view: &View) -> bool {
         let is_fixed = file.wanted.is_none() && session.world().fixed_servers(file.group).is_some();
         // The ring's members are only the servers that answer.
         let members = file.holders.iter().filter(|holder| holder.is_member).count();
-        let is_short = matches!(file.placement, GroupPlacement::Ring { factor, .. } if members < usize::from(factor));
+        let is_short = matches!(file.placement, GroupPlacement::Ring { factor, .. } if members < factor);
         (is_member(failed) || is_short) && !is_fixed && view.servers.iter().any(is_spare)
     };
     let stored = view.ledger.rows.iter().filter(|row| row.verdict.is_intact() && row.verdict != Verdict::Deleted);

@@ -128,7 +128,7 @@ impl AttackRun {
         let mut shown = ShownTrials::default();
         match &self.phase {
             Phase::Searching(Progress { done, total }) if *done > 0 => {
-                shown.attack.push(format!("run {done} of {total}"))
+                shown.attack.push(format!("run {done} of {total}"));
             }
             Phase::Playing { attack, step, .. } => {
                 let steps = &attack.steps[..attack.steps.len().min(step + 1)];
@@ -193,7 +193,7 @@ impl FreePlay {
         let Some(run) = &mut self.attack else { return };
         match finding {
             Finding::Progress(progress) if matches!(run.phase, Phase::Searching(_)) => {
-                run.phase = Phase::Searching(progress)
+                run.phase = Phase::Searching(progress);
             }
             Finding::Progress(_) => return,
             Finding::Attack(attack, report) => {

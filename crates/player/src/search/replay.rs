@@ -120,7 +120,7 @@ fn note_fault(trial: &mut Trial, command: &Command) {
             }
         }
         Command::Restart { server } | Command::Resume { server } => {
-            trial.disturbed.retain(|(other, _)| other != server)
+            trial.disturbed.retain(|(other, _)| other != server);
         }
         Command::HealAll => trial.disturbed.retain(|(_, word)| *word != CUT_OFF),
         _ => {}

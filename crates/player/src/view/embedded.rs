@@ -34,7 +34,7 @@ impl EmbeddedStage {
             host.set_class_name(class);
             root.set_class_name("player inherited");
             host.attach_shadow(&ShadowRootInit::new(ShadowRootMode::Open)).ok()?.append_child(&root).ok()?;
-            style::adopt(&root);
+            style::adopt(style::with_styles(&root));
             Some((host, root))
         };
         Self { stage: Stage::default(), elements: elements(), drawn: None, table: None, table_root: NodeRef::default() }

@@ -49,7 +49,7 @@ pub(crate) const BUTTONS: [Button; 11] = [
 ];
 
 type DrawSharing = fn(share::Props) -> Html;
-part!(SHARING: DrawSharing in sharing = with_reader(share::draw as DrawSharing));
+part!(SHARING: DrawSharing in sharing = super::style::with_styles(with_reader(share::draw as DrawSharing)));
 
 pub(crate) enum Message {
     Routed,

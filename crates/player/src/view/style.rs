@@ -1,31 +1,48 @@
-//! The style sheet, which all figures of a page share.
+//! The style sheet, which all figures of a page share. The first download has only what free play needs.
+
+use std::cell::Cell;
 
 use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
-const STYLES: &[&str] = &[
+/// A later rule overrides an earlier one, so the styles that arrive on demand go between these.
+static FIRST: [&str; 3] = [
     include_str!("player.css"),
-    view::STYLES[0],
-    view::STYLES[1],
-    view::STYLES[2],
-    include_str!("front.css"),
-    include_str!("file.css"),
-    include_str!("board/board.css"),
-    include_str!("board/traffic.css"),
-    include_str!("free_play.css"),
-    include_str!("steps.css"),
-    history::STYLES,
-    include_str!("save.css"),
-    include_str!("presenting.css"),
-    include_str!("exercise_table/exercise_table.css"),
-    include_str!("share/share.css"),
-    include_str!("search/search.css"),
-    include_str!("variables.css"),
+    concat!(
+        include_str!("front.css"),
+        include_str!("file.css"),
+        include_str!("board/board.css"),
+        include_str!("board/traffic.css"),
+        include_str!("free_play.css"),
+        include_str!("steps.css"),
+    ),
+    concat!(include_str!("save.css"), include_str!("presenting.css"), include_str!("variables.css")),
 ];
 
 thread_local! {
-    static SHEET: Option<CssStyleSheet> = CssStyleSheet::new().ok().filter(|sheet| sheet.replace_sync(&STYLES.concat()).is_ok());
+    static SHEET: Option<CssStyleSheet> = CssStyleSheet::new().ok().filter(|sheet| sheet.replace_sync(&text("", "")).is_ok());
+    static IS_COMPLETE: Cell<bool> = const { Cell::new(false) };
+}
+
+fn text(stage: &str, other_views: &str) -> String {
+    let [player, free_play, last] = FIRST;
+    [player, view::SHARED_STYLES, stage, free_play, other_views, last].concat()
+}
+
+/// Makes a part bring the styles of the stage and of the dialogs.
+pub(crate) fn with_styles<T>(table: T) -> T {
+    if !IS_COMPLETE.replace(true) {
+        let other_views = [
+            history::STYLES,
+            include_str!("exercise_table/exercise_table.css"),
+            include_str!("share/share.css"),
+            include_str!("search/search.css"),
+        ];
+        let text = text(&view::STYLES.concat(), &other_views.concat());
+        SHEET.with(|sheet| sheet.as_ref().and_then(|sheet| sheet.replace_sync(&text).ok()));
+    }
+    table
 }
 
 /// Applies it to the shadow tree that this element is in.

@@ -23,6 +23,8 @@ pub struct Callout {
     /// Whether it uses the larger font.
     pub is_large: bool,
     pub(crate) subject: Subject,
+    /// Whether it names the server that has answered.
+    pub(crate) has_source: bool,
 }
 
 /// How a result shows the value that was written or read. Its status is always whole, because "write ok, but lost"
@@ -57,22 +59,18 @@ impl Layout {
                     places.into_iter().filter(|rect| !taken.iter().any(|other| other.overlaps(&rect.grown(2.0))));
                 free.min_by_key(|rect| covered(rect, walls, &points))
             };
-            let whole = |is_large: bool| {
-                Some(Callout {
-                    client,
-                    rect: place(size(outcome, is_large), 0.0)?,
-                    is_large,
-                    subject: Subject::OneLine,
-                })
+            let whole = |is_large: bool, has_source: bool| {
+                let rect = place(size(outcome, is_large, has_source), 0.0)?;
+                Some(Callout { client, rect, is_large, subject: Subject::OneLine, has_source })
             };
             let narrow = |distance: f64| {
                 [Subject::Wrapped, Subject::OneLine, Subject::Omitted].into_iter().find_map(|subject| {
                     let rect =
                         NARROW.into_iter().find_map(|widest| place(narrow_size(outcome, subject, widest), distance))?;
-                    Some(Callout { client, rect, is_large: false, subject })
+                    Some(Callout { client, rect, is_large: false, subject, has_source: false })
                 })
             };
-            let callout = whole(self.is_roomy()).or_else(|| whole(false));
+            let callout = whole(self.is_roomy(), true).or_else(|| whole(false, true)).or_else(|| whole(false, false));
             if let Some(callout) = callout.or_else(|| DISTANCES.into_iter().find_map(narrow)) {
                 taken.push(callout.rect);
                 callouts.push(callout);
@@ -88,10 +86,15 @@ pub(super) fn covered(rect: &Rect, walls: &[Vec<Point>], points: &[Point]) -> (b
     (hides_wall, points.iter().filter(|point| rect.grown(4.0).contains(**point)).count())
 }
 
-/// The size of a callout, which must match `stage.css`.
-fn size(Outcome { subject, status, earlier_loss, .. }: &Outcome, is_large: bool) -> (f64, f64) {
-    let width = subject_width(subject).max(marked_width(status)).max(earlier_loss.as_deref().map_or(0.0, marked_width));
-    let height = 35.0 + LINE_HEIGHT * number(usize::from(earlier_loss.is_some()));
+/// The size of a callout, which must match `symbols.css`.
+fn size(
+    Outcome { subject, status, earlier_loss, source, .. }: &Outcome,
+    is_large: bool,
+    has_source: bool,
+) -> (f64, f64) {
+    let further = earlier_loss.iter().chain(source.iter().filter(|_| has_source));
+    let width = further.clone().chain([status]).map(|line| marked_width(line)).fold(subject_width(subject), f64::max);
+    let height = 35.0 + LINE_HEIGHT * number(further.count());
     let scale = if is_large { 1.35 } else { 1.0 };
     (((width + 12.0) * scale).ceil(), (height * scale).ceil())
 }
@@ -99,7 +102,7 @@ fn size(Outcome { subject, status, earlier_loss, .. }: &Outcome, is_large: bool)
 fn narrow_size(outcome: &Outcome, subject: Subject, widest: f64) -> (f64, f64) {
     let marked = std::iter::once(&outcome.status).chain(&outcome.earlier_loss);
     let longest_word = outcome.status.split(' ').map(|word| safe_width(word, 11.0 * BOLD)).fold(0.0, f64::max);
-    let width = size(outcome, false).0.min(widest).max(longest_word + 12.0);
+    let width = size(outcome, false, false).0.min(widest).max(longest_word + 12.0);
     let room = width - 12.0;
     let subject_lines = match subject {
         Subject::Wrapped => wrapped_lines(&outcome.subject, 13.0 * BOLD, room),

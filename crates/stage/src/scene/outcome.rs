@@ -1,5 +1,7 @@
 //! The result of a client's last operation, and any anomaly in it.
 
+use std::collections::BTreeSet;
+
 use replicarium_engine::replication::{Importance, Version};
 use replicarium_engine::sim::{ClientId, FileId, OperationId, ServerId, Span};
 use replicarium_engine::world::ledger::Verdict;
@@ -9,7 +11,7 @@ use replicarium_session::{Anomaly, Session};
 use super::loss;
 use crate::contents::{edit_label, short_text};
 use crate::reply::answered_by;
-use crate::words::{operation_noun, short_name, shortened};
+use crate::words::{list, operation_noun, short_name, shortened};
 
 /// Under a workload, an operation counts as waiting only after this long. Otherwise no result would stay in sight.
 const NOTICEABLE_WAIT: Span = Span::from_millis(150);
@@ -17,8 +19,8 @@ const NOTICEABLE_WAIT: Span = Span::from_millis(150);
 const WRITES_LIMIT: usize = 20;
 const VALUE_CHARACTERS: usize = 26;
 
-/// A fault this soon after "write ok" puts that promise to the test, so the result stays.
-const JUST_ACKNOWLEDGED: Span = Span::from_millis(300);
+/// A result this recent stays: a fault puts "write ok" to the test, and a replica catches up just after a stale read.
+const RECENT: Span = Span::from_millis(300);
 
 /// A write can be repeated more than once.
 pub(super) const APPLIED_AGAIN: &str = "applied again";
@@ -34,8 +36,10 @@ pub struct Outcome {
     pub tone: &'static str,
     /// An earlier write of the same client that is lost or doomed.
     pub earlier_loss: Option<String>,
-    /// The servers that have answered a read, and any others that ended at the same moment.
+    /// The servers that have answered a read, and any others of that file that ended at the same moment.
     pub read_from: Vec<ServerId>,
+    /// The same in words: "from S3".
+    pub source: Option<String>,
     /// Whether that write is only doomed so far.
     pub(crate) is_earlier_loss_pending: bool,
     pub(super) operation: OperationId,
@@ -88,14 +92,18 @@ impl Outcome {
         if earlier.is_none() && is_outdated(last, anomaly, session, view) {
             return None;
         }
-        let reads = own().filter(|one| one.kind == OperationKind::Read && one.ended == last.ended);
+        let alike = own().filter(|one| one.kind == last.kind && one.file == last.file && one.ended == last.ended);
+        let reads = alike.filter(|one| one.kind == OperationKind::Read);
+        let read_from: BTreeSet<ServerId> = reads.filter_map(|read| answered_by(read, session)).collect();
+        let names: Vec<String> = read_from.iter().map(|server| session.names().label(*server)).collect();
         let version = if let OutcomeView::Ok { version, .. } = last.outcome { version } else { None };
         Some(Self {
             subject: subject(last, session),
             status,
             tone,
             reported_status,
-            read_from: reads.filter_map(|read| answered_by(read, session)).collect(),
+            read_from: read_from.into_iter().collect(),
+            source: (!names.is_empty()).then(|| format!("from {}", list(&names, 3, "servers"))),
             operation: last.id,
             is_earlier_loss_pending: earlier.and_then(pending).is_some(),
             earlier_loss: earlier.map(|write| {
@@ -128,8 +136,13 @@ fn is_outdated(operation: &OperationView, anomaly: Option<Anomaly>, session: &Se
         (OperationKind::Write | OperationKind::Delete, OutcomeView::Unknown, _) => false,
         (_, OutcomeView::Refused(_) | OutcomeView::Unknown, _) => since().any(is_recovery),
         (OperationKind::Read, _, None) => since().any(is_fault) || is_overwritten(),
+        (OperationKind::Read, OutcomeView::Ok { content: Some(content), .. }, Some(Anomaly::Stale)) => {
+            let server = view.servers.iter().find(|server| Some(server.id) == answered_by(operation, session));
+            let mut copies = server.into_iter().flat_map(|server| &server.copies);
+            view.now >= ended + RECENT && copies.any(|copy| copy.file == operation.file && copy.content != *content)
+        }
         (OperationKind::Call, ..) => since().any(is_fault),
-        (_, _, None) => since().any(|event| is_fault(event) && event.at >= ended + JUST_ACKNOWLEDGED),
+        (_, _, None) => since().any(|event| is_fault(event) && event.at >= ended + RECENT),
         (_, _, Some(_)) => false,
     }
 }

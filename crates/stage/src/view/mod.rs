@@ -38,16 +38,14 @@ use crate::shapes::Palette;
 use crate::size::SizeObserver;
 pub use crate::words::text_width;
 
-/// The style sheets of the stage.
-pub const STYLES: [&str; 3] = [
-    concat!(
-        include_str!("symbols.css"),
-        include_str!("stage.css"),
-        include_str!("values.css"),
-        include_str!("panels.css"),
-        include_str!("waits.css"),
-        include_str!("../requests/strip.css")
-    ),
+/// The styles that the table shares with the stage.
+pub const SHARED_STYLES: &str = concat!(include_str!("symbols.css"), include_str!("waits.css"));
+/// The other style sheets of the stage.
+pub const STYLES: [&str; 6] = [
+    include_str!("stage.css"),
+    include_str!("values.css"),
+    include_str!("panels.css"),
+    include_str!("../requests/strip.css"),
     include_str!("quorums.css"),
     crate::logs::STYLES,
 ];

@@ -1,7 +1,5 @@
 //! The results beside the client.
 
-use replicarium_engine::sim::ServerId;
-use replicarium_engine::text::listed;
 use replicarium_stage::countdown::Countdown;
 use replicarium_stage::excerpt::Excerpt;
 use replicarium_stage::service_queue::ServiceQueue;
@@ -10,15 +8,6 @@ use yew::prelude::*;
 use crate::board::result::ClientResult;
 use crate::table::Table;
 
-/// "from S3", for a read.
-fn source(result: &ClientResult, table: &Table) -> Option<String> {
-    let mut servers: Vec<ServerId> = result.outcome.read_from.clone();
-    servers.sort_unstable();
-    servers.dedup();
-    let names: Vec<String> = servers.into_iter().map(|server| table.board.names.label(server)).collect();
-    (!names.is_empty()).then(|| format!("from {}", listed(&names)))
-}
-
 pub(super) fn draw(result: &ClientResult, table: &Table) -> Html {
     let ClientResult { client, name, outcome } = result;
     html! {
@@ -26,7 +15,7 @@ pub(super) fn draw(result: &ClientResult, table: &Table) -> Html {
             if table.results.len() > 1 { <small>{ format!("{name}: ") }</small> }
             <b dir="auto">{ Excerpt::of_label(&outcome.subject).draw() }</b>
             <span>{ outcome.status.clone() }</span>
-            if let Some(source) = source(result, table) { <small>{ source }</small> }
+            if let Some(source) = outcome.source.clone() { <small>{ source }</small> }
             if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }
         </div>
     }
@@ -35,11 +24,11 @@ pub(super) fn draw(result: &ClientResult, table: &Table) -> Html {
 /// What a screen reader finds in place of the drawing above the columns.
 pub(super) fn in_words(table: &Table) -> String {
     let mut sentences = Vec::new();
-    for result @ ClientResult { name, outcome, .. } in &table.results {
+    for ClientResult { name, outcome, .. } in &table.results {
         let parts = [
             Some(outcome.subject.clone()),
             Some(outcome.status.clone()),
-            source(result, table),
+            outcome.source.clone(),
             outcome.earlier_loss.clone(),
         ];
         sentences.push(format!("{name}: {}.", parts.into_iter().flatten().collect::<Vec<_>>().join(", ")));

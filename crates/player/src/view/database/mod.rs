@@ -36,9 +36,9 @@ pub(super) const TITLE: &str = "What would my database lose?";
 /// Draws the page with the configuration in the fragment of an address.
 type DatabasePage = fn(&str, SharedRun) -> Result<Html, String>;
 
-part!(pub(super) PAGE: DatabasePage in databases = crate::parts::with_protocols::<DatabasePage>(|fragment, run| {
+part!(pub(super) PAGE: DatabasePage in databases = super::style::with_styles(crate::parts::with_protocols::<DatabasePage>(|fragment, run| {
     address::read(fragment).map(|initial| html! { <><style>{ include_str!("database.css") }</style><Database {initial} {run} /></> })
-}));
+})));
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {

@@ -23,7 +23,7 @@ pub(super) struct Examples {
     pub(super) links: fn(&str) -> Html,
 }
 
-part!(pub(super) EXAMPLES: Examples in stories = crate::parts::with_protocols(Examples { page: page::draw, about, links }));
+part!(pub(super) EXAMPLES: Examples in stories = super::style::with_styles(crate::parts::with_protocols(Examples { page: page::draw, about, links })));
 
 pub(super) fn is_route(fragment: &str) -> bool {
     fragment.starts_with(ROUTE)

@@ -12,6 +12,7 @@ use crate::player::message::{Message, RunMessage, SearchMessage};
 use crate::search::attack::{BEGIN_ATTACK, BeginAttack};
 use crate::search::report::Report;
 use crate::view::search::{SearchPanel, Searched, TITLE, report};
+use crate::view::style::with_styles;
 use crate::view::why::Why;
 use crate::view::{board, dialog, file};
 
@@ -23,14 +24,14 @@ pub(super) struct Analyses {
     why: fn(&Screen<'_>, String) -> Html,
 }
 
-part!(pub(super) ANALYSES: Analyses in analyses = with_reader(Analyses {
+part!(pub(super) ANALYSES: Analyses in analyses = with_styles(with_reader(Analyses {
     begin_attack: BEGIN_ATTACK,
     report: report::draw,
     search: |screen, searched| html! {
         <SearchPanel {searched} watch={screen.callback(SearchMessage::Watch)} fix={screen.callback(SearchMessage::Adopt)} />
     },
     why: |screen, file| html! { <Why run={screen.run.clone()} {file} /> },
-}));
+})));
 
 pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
     let mode = screen.player.mode();

@@ -182,7 +182,7 @@ impl Faults {
                 self.settle(&|write| write.server == server && write.group == group && write.index >= from_index);
             }
             EventKind::ServerKilled { server } | EventKind::DiskWiped { server } => {
-                self.settle(&|write| write.server == server)
+                self.settle(&|write| write.server == server);
             }
             _ => {}
         }

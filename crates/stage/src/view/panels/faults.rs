@@ -129,7 +129,7 @@ fn draw_exposures(drawing: &mut Drawing, faults: &Faults, axis: &Axis) {
     if faults.exposures.is_empty() {
         drawing.text("end muted", right, 16.0, "No write was acknowledged with just one copy".to_owned());
     } else if lost.is_empty() {
-        drawing.text("end danger-bar", right, 16.0, "Danger: acknowledged with just one copy".to_owned());
+        drawing.text("end danger-bar", right, 16.0, "Shaded: a write had just one copy then".to_owned());
     } else {
         drawing.text("end lost", right, 16.0, "✕ acknowledged, and lost before it was copied".to_owned());
     }

@@ -31,6 +31,7 @@ use crate::run::Run;
 use crate::source::STORIES;
 use crate::story::Tone;
 use crate::table::Overview;
+use crate::view::style::with_styles;
 use crate::view::{caption, history};
 use crate::walkthrough::Walkthrough;
 
@@ -45,14 +46,14 @@ pub(crate) struct StagePart {
     pub(super) drop_message: fn(&Stage, &Run, Option<Point>) -> Option<Action>,
 }
 
-part!(pub(crate) STAGE: StagePart in stage = StagePart {
+part!(pub(crate) STAGE: StagePart in stage = with_styles(StagePart {
     narration: NARRATION,
     draw,
     prepare: |stage, run| stage.prepare(run.scene(), &adjustments(run)),
     rendered: Stage::rendered,
     paint: |stage, run| stage.paint(run.scene(), run.view(), run.traffic()),
     drop_message,
-});
+}));
 part!(pub(super) TABLES: MakeTable in tables = |run| Overview::of_story(run).table);
 part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
 
