@@ -40,6 +40,7 @@ pub mod reply;
 pub mod requests;
 pub mod scene;
 pub mod service_queue;
+mod services;
 pub mod shapes;
 pub mod shard;
 pub mod size;

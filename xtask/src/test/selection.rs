@@ -116,7 +116,7 @@ const FRONT_PAGE: Test = test("front", "following the caption by mouse");
 const OWN_FILE: Test = test("own-file", "a typed file reaches each copy");
 const RELOAD: Test = test("saved-work", "the biggest file survives");
 const SAVED_PICTURE: Test = test("front", "Share saves the picture");
-const SEARCH: Test = test("search", "the game starts healthy");
+const SEARCH: Test = test("search", "the front page attacks its own cluster");
 const SHARED_LINK: Test = test("front", "a shared link replays the run");
 const STORY: Test = test("steps", "an example is told in steps");
 

@@ -165,6 +165,12 @@ pub fn px(value: f64) -> AttrValue {
     })
 }
 
+/// A small count as a length.
+#[must_use]
+pub fn number(count: usize) -> f64 {
+    f64::from(u32::try_from(count).unwrap_or(u32::MAX))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

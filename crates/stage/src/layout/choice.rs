@@ -3,9 +3,9 @@
 use replicarium_engine::sim::NodeId;
 
 use super::arrangements::{self, Arrangement, Metrics};
-use super::node::{Input, Node, ROWS_LIMIT, Server, Style, number};
+use super::node::{Input, Node, ROWS_LIMIT, Server, Style};
 use super::route;
-use crate::geometry::Rect;
+use crate::geometry::{Rect, number};
 use crate::scene::Topology;
 
 /// A stage of this width can name so many copies on a line, each in this width.

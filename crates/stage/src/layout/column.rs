@@ -2,8 +2,8 @@
 
 use replicarium_engine::sim::NodeId;
 
-use super::node::{Input, Node, Style, number};
-use crate::geometry::{Point, Rect, Route};
+use super::node::{Input, Node, Style};
+use crate::geometry::{Point, Rect, Route, number};
 
 /// The room for the brackets and their labels.
 pub(crate) const BRACKETS_WIDTH: f64 = 92.0;

@@ -1,7 +1,7 @@
 //! The nodes of the coordinator go side by side into a free place at the stage's edge.
 
-use super::node::{Input, Node, Style, number};
-use crate::geometry::Rect;
+use super::node::{Input, Node, Style};
+use crate::geometry::{Rect, number};
 
 const HEIGHT: f64 = 40.0;
 /// The height of a strip that is kept free for them, with room for heartbeats to be seen.

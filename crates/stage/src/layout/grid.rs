@@ -2,9 +2,9 @@
 
 use replicarium_engine::sim::NodeId;
 
-use super::node::{Input, Node, ROWS_LIMIT, Style, ZONE_NAME_HEIGHT, number};
+use super::node::{Input, Node, ROWS_LIMIT, Style, ZONE_NAME_HEIGHT};
 use super::zones::Area;
-use crate::geometry::Rect;
+use crate::geometry::{Rect, number};
 use crate::scene::Topology;
 
 /// The strip of the clients and the coordinator.

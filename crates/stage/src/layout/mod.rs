@@ -35,12 +35,13 @@ pub use self::callout::Callout;
 pub(crate) use self::callout::Subject;
 pub(crate) use self::column::BRACKETS_WIDTH;
 pub(crate) use self::link_marks::LinkMark;
-pub use self::node::{Adjustments, BOXES_LIMIT, Input, Node, Style, number};
+pub use self::node::{Adjustments, BOXES_LIMIT, Input, Node, Style};
 pub(crate) use self::obstacles::Edge;
 pub(crate) use self::queues::QueuePlace;
 pub(crate) use self::ring::{Side, WIDE_LOGS, log_text_height};
 pub(crate) use self::waiting::WaitingPlace;
 pub use self::zones::Area;
+pub use crate::geometry::number;
 use crate::geometry::{Point, Rect, Route};
 use crate::scene::Topology;
 

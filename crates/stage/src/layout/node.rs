@@ -213,9 +213,3 @@ fn in_ring(mut servers: Vec<Server>, scene: &Scene) -> Vec<Server> {
     }
     servers
 }
-
-/// A small count as a length.
-#[must_use]
-pub fn number(count: usize) -> f64 {
-    f64::from(u32::try_from(count).unwrap_or(u32::MAX))
-}

@@ -5,8 +5,8 @@ use std::f64::consts::TAU;
 use replicarium_engine::sim::NodeId;
 
 use super::Layout;
-use super::node::{Input, Node, Style, number};
-use crate::geometry::{Point, Rect, Route};
+use super::node::{Input, Node, Style};
+use crate::geometry::{Point, Rect, Route, number};
 
 /// The room below the lowest circle, into which its button hangs.
 const BUTTON_OVERHANG: f64 = 18.0;

@@ -3,8 +3,8 @@
 
 use replicarium_engine::sim::NodeId;
 
-use super::node::{Input, Node, Style, number};
-use crate::geometry::{Point, Rect, Route};
+use super::node::{Input, Node, Style};
+use crate::geometry::{Point, Rect, Route, number};
 
 /// A stage that has less width for each server, or less height, is scaled down.
 const NARROWEST_PITCH: f64 = 61.0;

@@ -12,7 +12,7 @@ use replicarium_session::{Anomaly, Session};
 
 pub use self::view::draw;
 use crate::reply::answered_by;
-use crate::scene::is_service;
+use crate::services::is_service;
 use crate::words::{operation_noun, short_name};
 
 const REQUESTS_LIMIT: usize = 20;

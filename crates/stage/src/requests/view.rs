@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::layout::{Bar, Scale};
 use super::{Comparison, LANES_LIMIT, Outage, Request, State, Strip};
-use crate::layout::number;
+use crate::geometry::number;
 use crate::progress::{self, percent};
 use crate::words::{duration, operation_noun, safe_width};
 

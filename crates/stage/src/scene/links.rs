@@ -9,8 +9,9 @@ use replicarium_engine::world::{
 use replicarium_session::Session;
 
 use super::rebuilt::{Reading, Rebuilt};
-use super::topology::{Topology, is_service};
+use super::topology::Topology;
 use super::{Scene, carries_data};
+use crate::services::is_service;
 
 /// With more links than this, those that carry nothing would hide the others.
 const SPARE_LINKS_LIMIT: usize = 12;

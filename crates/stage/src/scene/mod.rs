@@ -49,7 +49,7 @@ pub use self::outcome::Outcome;
 use self::panels::Panel;
 use self::partition::{CUT_OFF, Partition};
 use self::rebuilt::Rebuilt;
-pub use self::topology::{Topology, is_service};
+pub use self::topology::Topology;
 pub use self::values::Value;
 pub use self::waiting::{Queue, Waiting, first_queued_write};
 pub use self::zones::Zone;
@@ -58,6 +58,7 @@ use crate::logs::Logs;
 use crate::reply::Reply;
 use crate::requests::Strip;
 use crate::service_queue::ServiceQueue;
+pub use crate::services::is_service;
 use crate::words::client_name;
 
 /// The most client boxes. The last one also represents all further clients.

@@ -4,6 +4,7 @@ use replicarium_engine::replication::Layout;
 use replicarium_engine::world::{CopyView, MAIN_GROUP, View};
 
 use super::focus::Focus;
+use crate::services::is_service;
 use crate::snippet::FIGURE_SERVERS_LIMIT;
 
 /// How the servers are connected, which decides their layout.
@@ -57,10 +58,4 @@ pub(super) fn has_several_groups(view: &View) -> bool {
     let is_replicated =
         |copy: &CopyView| view.ledger.rows.iter().any(|row| row.file == copy.file && row.copies.len() > 1);
     view.servers.iter().flat_map(|server| &server.copies).any(|copy| copy.group != MAIN_GROUP && is_replicated(copy))
-}
-
-/// Whether the cluster runs services and stores no file.
-#[must_use]
-pub fn is_service(view: &View) -> bool {
-    !view.services.is_empty() && view.ledger.rows.is_empty()
 }

@@ -2,8 +2,8 @@
 
 mod sites;
 
-use super::node::{Input, Node, Style, number};
-use crate::geometry::{Point, Rect};
+use super::node::{Input, Node, Style};
+use crate::geometry::{Point, Rect, number};
 use crate::scene::Topology;
 
 /// The free border of the stage, which a highlighted card needs.

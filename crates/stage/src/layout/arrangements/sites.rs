@@ -3,8 +3,8 @@
 use std::f64::consts::TAU;
 
 use super::{Arrangement, Builder};
+use crate::geometry::number;
 use crate::geometry::{Point, Rect};
-use crate::layout::node::number;
 
 /// The lengths of a client's link that are tried, the preferred one first.
 const LINK_LENGTHS: [f64; 2] = [72.0, 34.0];
