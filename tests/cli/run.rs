@@ -92,7 +92,7 @@ fn a_variation_is_selected_by_number_or_by_title_prefix() {
     let fenced = replicarium(&["run", "split-brain", "--try", "1"]);
     assert_eq!(fenced.code, Some(0), "{}", fenced.out);
     assert!(fenced.out.contains("\nTurn fencing on. Same seed"), "{}", fenced.out);
-    assert!(fenced.out.contains("No acknowledged files were lost."), "{}", fenced.out);
+    assert!(fenced.out.contains("No files lost acknowledged data."), "{}", fenced.out);
     let by_title = replicarium(&["run", "split-brain", "--try", "turn fenc", "--json"]).json();
     assert_eq!(by_title["variation"]["settings"][0], "protocol.fencing=true");
     let over =

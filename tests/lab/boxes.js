@@ -28,8 +28,8 @@
       const box = style.overflowX === 'visible' ? range.getBoundingClientRect() : parent.getBoundingClientRect();
       if (!node.textContent.trim() || !seen(box) || style.clipPath === 'inset(50%)' || parent.closest('.links, .rebuilt, .board-messages')) continue;
       const part = { box, text: node.textContent, where: 'stage' };
-      // A note hangs on the edge of its card.
-      const home = parent.closest('.note, .copy, .server, .coordinator, .client, .wall-label, .zone');
+      // A note or a countdown hangs on the edge of its card.
+      const home = parent.closest('.note, .countdown, .copy, .server, .coordinator, .client, .wall-label, .zone');
       if (home && !isWithin(lean(box), slack(home.getBoundingClientRect(), -1.5))) problems.push('sticks out: ' + name(part) + ' of ' + home.className);
       if (!isWithin(lean(box), { ...slack(stageBox, -1), bottom: stageBottom + 1 })) problems.push('off the stage: ' + name(part));
       if (range.getClientRects().length === 1) parts.push(part);

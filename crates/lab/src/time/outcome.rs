@@ -48,8 +48,8 @@ impl BranchOutcome {
             Self::NotServed(services) => format!("{services} services down"),
             Self::OutOfReach(1) => "1 unavailable".to_owned(),
             Self::OutOfReach(files) => format!("{files} unavailable"),
-            Self::Lost(1) => "1 file lost".to_owned(),
-            Self::Lost(files) => format!("{files} files lost"),
+            Self::Lost(1) => "data lost".to_owned(),
+            Self::Lost(files) => format!("lost in {files} files"),
         }
     }
 

@@ -34,7 +34,9 @@ pub(crate) enum AttackFact {
     /// There is at least one loss.
     WouldLose(Vec<Loss>),
     /// The attack was repeated after its fix.
-    Survived,
+    Survived {
+        has_failed_write: bool,
+    },
     /// The search's own sentence.
     NothingFound(String),
 }
@@ -194,7 +196,7 @@ impl Claim {
     fn tone(&self) -> Tone {
         match self {
             Self::File(_, FileFact::SurvivesUnacknowledged(_))
-            | Self::Attack(AttackFact::Survived)
+            | Self::Attack(AttackFact::Survived { .. })
             | Self::Request(.., RequestFact::Acknowledged)
             | Self::Cluster(ClusterFact::Restored(_) | ClusterFact::SurvivesAnyPair) => Tone::Good,
             Self::Files(_, Fate::Lost | Fate::WriteLost)
@@ -231,7 +233,10 @@ impl AttackFact {
                     more => format!("You would lose {what}, and more in {more} other files."),
                 }
             }
-            Self::Survived => "The same attack now loses nothing.".to_owned(),
+            Self::Survived { has_failed_write: false } => "The same attack now loses nothing.".to_owned(),
+            Self::Survived { has_failed_write: true } => {
+                "The same attack now loses nothing, because its write is never acknowledged.".to_owned()
+            }
             Self::NothingFound(sentence) => sentence.clone(),
         }
     }

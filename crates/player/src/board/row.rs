@@ -1,7 +1,7 @@
 //! One file in the table: its verdict, its copies, and the commands that change their number.
 
-use replicarium_engine::check::CopyHealth;
-use replicarium_engine::replication::{Description, GroupPlacement, Version};
+use replicarium_engine::check::{CopyHealth, Oracle as _};
+use replicarium_engine::replication::{Description, GroupPlacement, OperationOptions, Version};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, CopyCount, CopyView, EventKind, OperationKind, OutcomeView, View};
@@ -203,9 +203,13 @@ impl Row {
         row.cells = columns.iter().zip(copies.iter().copied()).map(cell).collect();
         row.holders = row.holders.iter().copied().filter(|server| row.has_copy_on(*server)).collect();
         if row.status == Status::WriteLost && is_restored(entry, session) {
+            // Without a coordinator, the servers need a quorum of their own.
+            let contract = session.world().contract(description.group);
+            let quorum = contract.fewest_holders(OperationOptions::default(), row.placed.len());
             row.status = match row.holders.len() {
                 _ if !entry.is_reachable => Status::Unavailable,
                 0 | 1 => Status::AtRisk,
+                holders if holders <= quorum && !row.protocol.has_appointed_leader() => Status::AtRisk,
                 _ => Status::Safe,
             };
         }

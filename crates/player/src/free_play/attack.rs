@@ -91,7 +91,9 @@ impl AttackRun {
             Phase::NothingFound { sentence, .. } => AttackFact::NothingFound(sentence.clone()),
             Phase::Playing { attack, step, .. } => match attack.steps.get(*step) {
                 Some(shown) => AttackFact::Step { label: shown.label.clone(), is_first: *step == 0 },
-                None if attack.losses.is_empty() => AttackFact::Survived,
+                None if attack.losses.is_empty() => {
+                    AttackFact::Survived { has_failed_write: attack.steps.iter().any(|step| step.is_failed_write) }
+                }
                 None => AttackFact::WouldLose(attack.losses.clone()),
             },
         };
@@ -104,7 +106,7 @@ impl AttackRun {
             (Phase::Fixing, _) => Advice::hint("The same attack follows."),
             (Phase::Searching(_), _) => Advice::with_step("", "Stop", Step::EndAttack),
             (Phase::NothingFound { can_kill_more: true, .. }, _) => {
-                Advice::with_step("That is no proof.", format!("Allow {} kills", kills + 1), Step::Attack(kills + 1))
+                Advice::with_step("", format!("Allow {} kills", kills + 1), Step::Attack(kills + 1))
             }
             (Phase::NothingFound { .. }, _) => Advice::with_step("", "Back to the cluster", Step::EndAttack),
             _ if self.is_playing() => Advice::default(),

@@ -1,17 +1,23 @@
 //! Searches for a way to lose a write in the cluster on the screen, and for a fix. The visitor's run stays as it is.
 
+use std::collections::VecDeque;
+
 use replicarium_engine::replication::counted;
+use replicarium_engine::sim::{ServerId, Time};
+use replicarium_engine::text::listed;
+use replicarium_engine::world::Command;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Progress, Search, SearchGoal, SearchResult, SearchSettings};
 
+use super::cost::refuses;
 use super::fix::{FixProgress, FixSearch};
 use super::replay::{Replay, commands_of};
 use super::report::Report;
 use super::verdict;
 use crate::board::Board;
 use crate::board::trial::{AttackStep, Fix, Loss};
-use crate::story::in_plain_words;
+use crate::story::{in_plain_words, short_name};
 
 const SCHEDULES: u64 = 1_000;
 /// A fix is confirmed with this share of the schedules.
@@ -67,12 +73,13 @@ pub(crate) fn begin(session: &Session, Order { kills, repeated }: Order, schedul
     settings.schedules = schedules;
     // They write a file of their own, which the table doesn't have.
     settings.runs_loads = false;
-    let phase = repeated.map_or(Phase::Beginning, Phase::Repeating);
+    let phase = repeated.map_or_else(|| Phase::Killing(session.world().servers().collect()), Phase::Repeating);
     Box::new(Work { session: session.clone(), settings, phase })
 }
 
 enum Phase {
-    Beginning,
+    /// The simplest attack is a single kill. These servers are yet to be tried.
+    Killing(VecDeque<ServerId>),
     Searching(Box<Search>),
     Repeating(Vec<TimedCommand>),
     Fixing(Box<FixSearch>),
@@ -89,7 +96,13 @@ impl Attacker for Work {
     fn go_on(&mut self, has_time: &mut dyn FnMut() -> bool) -> Option<Finding> {
         let waiting = Finding::Progress(Progress { done: 0, total: 0 });
         Some(match std::mem::replace(&mut self.phase, Phase::Ended) {
-            Phase::Beginning => self.begin_search().map_or_else(refusal, |()| waiting),
+            Phase::Killing(mut servers) => match servers.pop_front() {
+                Some(server) => {
+                    self.phase = Phase::Killing(servers);
+                    self.try_kill(server).unwrap_or(waiting)
+                }
+                None => self.begin_search().map_or_else(refusal, |()| waiting),
+            },
             Phase::Searching(mut search) => match search.go_on(has_time) {
                 Some(progress) => {
                     self.phase = Phase::Searching(search);
@@ -124,6 +137,25 @@ fn refusal(sentence: String) -> Finding {
 }
 
 impl Work {
+    fn try_kill(&mut self, server: ServerId) -> Option<Finding> {
+        let commands = vec![TimedCommand { at: Time::ZERO, command: Command::Kill { server } }];
+        let replay = Replay::of(&commands, &self.session);
+        let files: Vec<String> = replay.losses.iter().map(|loss| short_name(&loss.file)).collect();
+        if files.is_empty() {
+            return None;
+        }
+        let report = Report {
+            summary: Some(format!(
+                "A kill of {server} destroys its disk, and with it an acknowledged write to {}.",
+                listed(&files)
+            )),
+            coverage:
+                "The search first kills each server in turn, without any other fault. It stops at the first loss."
+                    .to_owned(),
+            ..Report::default()
+        };
+        Some(self.found(commands, replay, Some(report)))
+    }
     fn begin_search(&mut self) -> Result<(), String> {
         let board = Board::now(&self.session);
         let is_intact =
@@ -140,10 +172,20 @@ impl Work {
         let view = self.session.view();
         let report = Report::of(result, &view);
         let Some(found) = &result.counterexample else {
-            let can_kill_more = verdict::next_level(result).is_some();
-            return Finding::Nothing { sentence: what_was_tried(result), can_kill_more, report: Some(report) };
+            let world = self.session.copy_of_world();
+            let board = Board::now(&self.session);
+            let blocked = board.files().find(|row| row.exists() && refuses(&world, &world.ledger_row(row.file), 0));
+            let caveat = match blocked {
+                Some(row) => format!("But {} takes no writes now, so that says little.", short_name(&row.name)),
+                None => "That is no proof.".to_owned(),
+            };
+            let sentence = format!("{} {caveat}", what_was_tried(result));
+            let can_kill_more = blocked.is_none() && verdict::next_level(result).is_some();
+            return Finding::Nothing { sentence, can_kill_more, report: Some(report) };
         };
-        let report = Some(Report { summary: Some(in_plain_words(&found.why, &view)), ..report });
+        // The caption says what the backup has.
+        let why = found.why.split(" Afterwards, ").next().unwrap_or_default();
+        let report = Some(Report { summary: Some(in_plain_words(why, &view)), ..report });
         let commands = commands_of(found, &self.session);
         let replay = Replay::of(&commands, &self.session);
         if replay.losses.is_empty() {

@@ -68,10 +68,11 @@ impl FixSearch {
         let Ok(Some(result)) = search.result() else { return FixProgress::Open };
         let runs = counted(result.coverage.schedules, "other run");
         let file = short_name(&self.files[0]);
-        FixProgress::Found(
-            fix,
-            format!("With the fix, the same attack loses nothing, and {file} lost no write in {runs}."),
-        )
+        let tested = format!(
+            "The fix is to {}. With it, the same attack loses nothing, and {file} lost no write in {runs}.",
+            fix.description
+        );
+        FixProgress::Found(fix, tested)
     }
 
     fn try_next(&mut self) -> FixProgress {

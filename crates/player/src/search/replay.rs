@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, Time};
-use replicarium_engine::world::{Command, Direction};
+use replicarium_engine::world::{Command, Direction, OutcomeView};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::analysis::Counterexample;
 use replicarium_session::{Session, command_label};
@@ -41,18 +41,33 @@ impl Replay {
         let mut replay = Self { steps: Vec::new(), losses: Vec::new(), is_complete: true };
         let mut trial = Trial::default();
         let mut rows = board.rows.clone();
+        let mut writes = Vec::new();
         for (index, timed) in commands.iter().enumerate() {
             session.advance(real.now() + timed.at.since(Time::ZERO));
             rows = with_copies(&rows, &session, &trial);
-            if session.apply(timed.command.clone()).is_err() {
+            let Ok(operation) = session.apply(timed.command.clone()) else {
                 replay.is_complete = false;
                 continue;
-            }
+            };
+            writes.push(operation.filter(|_| matches!(*timed.command.plain(), Command::Write { .. })));
             note_fault(&mut trial, &timed.command);
             let end = commands.get(index + 1).map_or(timed.at + SETTLING, |next| next.at);
             session.advance(real.now() + end.since(Time::ZERO));
             rows = with_copies(&rows, &session, &trial);
-            replay.steps.push(AttackStep { label: label(&timed.command), rows: rows.clone(), trial: trial.clone() });
+            replay.steps.push(AttackStep {
+                label: label(&timed.command),
+                is_failed_write: false,
+                rows: rows.clone(),
+                trial: trial.clone(),
+            });
+        }
+        let operations = session.view().operations;
+        for (step, write) in replay.steps.iter_mut().zip(writes) {
+            let write = operations.iter().find(|operation| Some(operation.id) == write);
+            step.is_failed_write = write.is_some_and(|write| !matches!(write.outcome, OutcomeView::Ok { .. }));
+            if step.is_failed_write {
+                step.label.push_str(", which fails");
+            }
         }
         replay.judge(&board, real, &session);
         replay

@@ -170,6 +170,10 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
             .unwrap_or_else(|| format!("{name} {version}")),
         None => format!("A write of {name}"),
     };
+    if lost.is_some_and(|lost| lost.by_restore) && session.given() > 0 {
+        caption.sentence(Tone::Strong, &format!("{name} is back from the backup")).then(", without its later changes.");
+        return;
+    }
     let has_room = caption.text().len() < SHORT_SENTENCE;
     let is_held = lost.is_some_and(|lost| session.is_write_held(file, lost.operation));
     caption

@@ -28,7 +28,7 @@ use crate::demo::snippet::TABLE_SUFFIX;
 use crate::options::Options;
 use crate::parts::{NOT_LOADED, NotLoaded, part, with_reader};
 use crate::player::effect::Report;
-use crate::player::message::RunMessage;
+use crate::player::message::{FreePlayMessage, RunMessage};
 use crate::player::story::Story;
 use crate::source::{STORIES, Source};
 use crate::table::is_table_story;
@@ -193,6 +193,8 @@ impl Component for Front {
             Message::Share(page) => {
                 // The caption may be about an earlier moment, if it is still being read.
                 if page == Page::Caption {
+                    // A demo has only what has really happened.
+                    self.run.send(FreePlayMessage::EndAttack);
                     self.run.send(RunMessage::CatchUp);
                 }
                 let snapshot = self.run.read(|player| {
@@ -406,6 +408,9 @@ impl Front {
             return loading::wait_for(&HANDOUT, ctx.link().callback(|()| Message::Loaded));
         };
         if let Some(OwnDemo { link, is_table, title, slug }) = own {
+            if STORIES.get().is_none() {
+                return loading::wait_for(&STORIES, ctx.link().callback(|()| Message::Loaded));
+            }
             let demo = Options { table: is_table, ..Options::in_page(Source::Link(link), Vec::new()) };
             return draw(handout::Props { demo, title, slug, prints_at_once });
         }

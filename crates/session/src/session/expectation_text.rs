@@ -232,7 +232,7 @@ pub(super) fn count(what: Counted, found: u64) -> Fact {
         Counted::CorruptReads => ("read returned corrupt data", "reads returned corrupt data"),
         Counted::StaleReads => ("read was stale", "reads were stale"),
         Counted::DifferingFiles => ("file differs between sites", "files differ between sites"),
-        Counted::LostFiles => ("acknowledged file was lost", "acknowledged files were lost"),
+        Counted::LostFiles => ("file lost acknowledged data", "files lost acknowledged data"),
         Counted::Logged => ("update was logged", "updates were logged"),
         Counted::CutOff => ("update was truncated from a log", "updates were truncated from logs"),
         Counted::Repeated => ("duplicate request was detected", "duplicate requests were detected"),
@@ -292,16 +292,16 @@ mod tests {
     #[test]
     fn a_failure_gives_the_fact_and_then_the_goal() {
         let lost = counting(Counted::LostFiles, (None, Some(0)), 2, false);
-        assert_eq!(lost, "Two acknowledged files were lost. The goal is to lose none.");
+        assert_eq!(lost, "Two files lost acknowledged data. The goal is to lose none.");
         let promoted = counting(Counted::Promotions, (Some(1), Some(1)), 0, false);
         assert_eq!(promoted, "No promotions took place. The goal is exactly one.");
         let kept = counting(Counted::LostFiles, (Some(1), None), 0, false);
-        assert_eq!(kept, "No acknowledged files were lost. The goal is to lose one.");
+        assert_eq!(kept, "No files lost acknowledged data. The goal is to lose one.");
     }
 
     #[test]
     fn a_success_gives_the_goal_only_if_it_is_a_range() {
-        assert_eq!(counting(Counted::LostFiles, (None, Some(0)), 0, true), "No acknowledged files were lost.");
+        assert_eq!(counting(Counted::LostFiles, (None, Some(0)), 0, true), "No files lost acknowledged data.");
         assert_eq!(counting(Counted::StaleReads, (Some(1), Some(1)), 1, true), "One read was stale.");
         let done = counting(Counted::Done, (Some(30), None), 41, true);
         assert_eq!(done, "41 operations succeeded. The goal is at least 30.");

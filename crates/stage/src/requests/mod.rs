@@ -40,6 +40,8 @@ struct Request {
     server: Option<String>,
     /// Whether it has failed, or has waited so long that its client tried again.
     is_overdue: bool,
+    /// If so, when any request next succeeded. That one need not be in the strip.
+    next_answer: Option<Time>,
 }
 
 /// From a request that gets no answer in time, until any request succeeds.
@@ -118,8 +120,7 @@ impl Strip {
             if outages.last().is_some_and(|last| first.start < last.end || !last.is_over) {
                 continue;
             }
-            let answers = self.requests.iter().filter(|other| other.is_answered()).map(|other| other.end);
-            let next_answer = answers.filter(|end| *end > first.start).min();
+            let next_answer = first.next_answer;
             let end = next_answer.unwrap_or_else(|| self.end());
             let affected =
                 self.requests.iter().filter(|other| other.is_overdue && (first.start..end).contains(&other.start));
@@ -157,6 +158,9 @@ impl Request {
         let end = operation.ended.unwrap_or(view.now);
         let client = session.settings().clients.get(usize::from(operation.client.0).wrapping_sub(1));
         let is_late = client.is_some_and(|client| end.since(operation.started) >= client.attempt_time_out);
+        let is_overdue = is_late || matches!(state, State::Failed(_));
+        let answered = view.operations.iter().filter(|other| matches!(other.outcome, OutcomeView::Ok { .. }));
+        let later_answers = answered.filter_map(|other| other.ended).filter(|end| *end > operation.started);
         Self {
             start: operation.started,
             end,
@@ -164,7 +168,8 @@ impl Request {
             kind: operation.kind,
             file: short_name(&operation.name),
             server: answered_by(operation, session).map(|server| session.names().label(server)),
-            is_overdue: is_late || matches!(state, State::Failed(_)),
+            is_overdue,
+            next_answer: if is_overdue { later_answers.min() } else { None },
         }
     }
 

@@ -77,7 +77,7 @@ impl Frame {
         });
         let label = format!("{}. {}", self.title, strip.map_or_else(|| "No request yet.".to_owned(), description));
         html! {
-            <div class={classes!("request-strip", self.id)} role="img" aria-label={label} data-testid={self.id}>
+            <div class={classes!("request-strip", self.id, strip.is_some_and(|strip| !strip.is_complete).then_some("is-dense"))} role="img" aria-label={label} data-testid={self.id}>
                 <small>{ self.title.clone() }</small>
                 <svg height={format!("{:.2}em", LANE_EMS * number(self.rows))}>{ content }</svg>
             </div>
@@ -118,7 +118,8 @@ impl Frame {
                 return html! {
                     <g class="is-waiting">
                         <svg x={x.clone()} {y} width="100%" {height}>{ bar }</svg>
-                        <text {x} y={baseline} dx="3">{ "waits…" }</text>
+                        // Under a workload, the bars are too close for a label.
+                        if strip.is_complete { <text {x} y={baseline} dx="3">{ "pending" }</text> }
                     </g>
                 };
             }

@@ -210,7 +210,8 @@ impl<'a> Cards<'a> {
             countdown: if is_crowd {
                 None
             } else {
-                Countdown::of(server, self.session, self.view, self.detail.coordinator)
+                // The lab draws the heartbeats themselves, and a bar on every server would only be clutter.
+                Countdown::of(server, self.session, self.view, self.detail.coordinator && !self.detail.is_full)
             },
             chips,
             changes: Vec::new(),

@@ -1,12 +1,13 @@
 //! The nodes of the coordinator, and what each is doing.
 
 use replicarium_engine::sim::CoordinatorId;
-use replicarium_engine::world::{CoordinatorNodeView, ServerStatus, View};
+use replicarium_engine::world::{CoordinatorNodeView, Duty, ServerStatus, ServiceView, View};
 
 use super::detail::Detail;
 use super::focus::Focus;
 use super::topology::has_several_groups;
 use crate::countdown::needs_coordinator;
+use crate::services::is_service;
 
 /// One node of the coordinator.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,6 +39,12 @@ impl Coordinator {
     }
 }
 
+/// Whether other active instances go on serving, so that no call waits for a failover.
+fn is_served_anyway(view: &View) -> bool {
+    let is_served = |service: &ServiceView| service.instances.iter().any(|instance| instance.duty == Duty::Serves);
+    is_service(view) && view.services.iter().all(is_served)
+}
+
 fn state(node: CoordinatorNodeView, view: &View, focus: Option<Focus>, detail: Detail) -> (&'static str, String) {
     let all = &view.coordinator;
     let (tone, state) = match all.suspects.as_slice() {
@@ -47,7 +54,7 @@ fn state(node: CoordinatorNodeView, view: &View, focus: Option<Focus>, detail: D
         _ if all.electing && view.servers.iter().all(|server| server.status != ServerStatus::Up) => {
             ("alert", "no server left")
         }
-        _ if all.electing => ("alert", "failing over"),
+        _ if all.electing && !is_served_anyway(view) => ("alert", "failing over"),
         _ if all.waits_for_operator => ("alert", "needs operator"),
         [only] => return ("alert", format!("suspects {only}")),
         [first, more @ ..] => return ("alert", format!("suspects {first} +{}", more.len())),

@@ -49,6 +49,8 @@ pub(super) fn mark(chip: &mut Chip, server: ServerId, session: &Session) {
             _ if lost.deletes => "deletion lost".to_owned(),
             // A text that is cut could be taken for the one that the copy has.
             Some(text) if !text.contains('…') => format!("{text} lost"),
+            // After a failover, another write may have the same version.
+            None if !chip.versions.contains(&lost.version.0) => format!("{} lost", lost.version),
             _ => "a write lost".to_owned(),
         });
     }

@@ -200,6 +200,10 @@ fn status(operation: &OperationView, anomaly: Option<Anomaly>) -> (String, &'sta
     };
     match (&operation.outcome, anomaly) {
         (OutcomeView::Pending, _) => (doing.to_owned(), "waiting"),
+        // These also end in this way if no server answers.
+        (OutcomeView::Refused(_), _) if matches!(operation.kind, OperationKind::Read | OperationKind::Call) => {
+            (format!("{noun} failed"), "unsuccessful")
+        }
         (OutcomeView::Refused(_), _) => (format!("{noun} refused"), "unsuccessful"),
         (OutcomeView::Unknown, _) => (format!("{noun}: no reply"), "unsuccessful"),
         (_, None) => (format!("{noun} ok"), "good"),

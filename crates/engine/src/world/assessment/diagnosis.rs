@@ -260,7 +260,10 @@ impl Assessor<'_> {
         let has_stepped_down =
             |leader: &ServerId| self.cluster.servers.instance(*leader, group).is_some_and(Instance::has_stepped_down);
         let former = stopped.or(status.leader.filter(has_stepped_down).map(Claim::SteppedDown));
-        Some(say![Claim::NoLeader, former.map(|former| say!["the ", role, " ", former, ", and "]), why])
+        // Several instances of a service may be active, and none of them is called a primary.
+        let is_service = self.cluster.catalogue.services().any(|(_, own)| own == group);
+        let title = (!is_service).then(|| say!["the ", role, " "]);
+        Some(say![Claim::NoLeader, former.map(|former| say![title, former, ", and "]), why])
     }
 
     fn coordinator_outage(&self) -> Statement {

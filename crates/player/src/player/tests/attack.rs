@@ -80,9 +80,38 @@ fn two_copies_lose_a_write_that_only_one_has_got() {
     let captions = attack(&mut visitor);
     assert_eq!(trial(&visitor).outdated, ["draft.txt"], "{captions:?}");
     assert_eq!(visitor.caption(), "You would lose “Buy coffee”, the latest write to draft.txt.");
+    let mut fixed = visitor.fork();
+    fixed.accept("Fix it and try again");
+    assert!(fixed.caption().starts_with("The same attack now loses nothing"), "{}", fixed.caption());
     // The table's buttons are those of the real cluster.
     visitor.send(Message::Request(Request::OpenMenu(S1)));
     assert_eq!(visitor.row("draft.txt").content_on(S1), Some(&Content::new(b"Dear Ann,\n")));
+}
+
+#[test]
+fn the_only_copy_is_attacked_even_on_a_crashed_server() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Crash { server: S1 });
+    attack(&mut visitor);
+    assert_eq!(visitor.caption(), "You would lose draft.txt, which says “Dear Ann,”.");
+}
+
+#[test]
+fn a_fix_that_refuses_the_write_says_so_and_a_cluster_that_refuses_all_is_not_praised() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Delete { file: "draft.txt".to_owned() });
+    attack(&mut visitor);
+    visitor.accept("Fix it and try again");
+    assert_eq!(visitor.caption(), "The same attack now loses nothing, because its write is never acknowledged.");
+    for server in [S2, S3] {
+        visitor.give(Command::Crash { server });
+    }
+    attack(&mut visitor);
+    assert!(
+        visitor.caption().ends_with("notes.txt takes no writes now, so that says little."),
+        "{}",
+        visitor.caption()
+    );
 }
 
 #[test]

@@ -165,7 +165,8 @@ impl Checked {
         self.obey(Message::FreePlay(FreePlayMessage::Follow(Step::Fix)))?;
         self.press(Message::Run(RunMessage::Seek(1.0)))?;
         self.skip_to_end()?;
-        let has_survived = self.visitor.free_play().picture().claims == [Claim::Attack(AttackFact::Survived)];
+        let has_survived =
+            matches!(self.visitor.free_play().picture().claims[..], [Claim::Attack(AttackFact::Survived { .. })]);
         if has_survived { Ok(()) } else { Err(self.explain("the fix doesn't work")) }
     }
 

@@ -65,6 +65,8 @@ pub(crate) fn move_all(sheet: &Element, table: &Table, now: Time) {
         let mut label = Label { centre, ..Label::of(element) };
         layout.pass_acks(&mut label, transfer);
         label.keep_within(&layout.sheet);
+        // It must not cover the client, which stands before the lanes.
+        label.centre.x = label.centre.x.max(layout.lanes.left() + label.width / 2.0);
         label
     };
     let mut labels: Vec<Label> = elements.iter().zip(&table.transfers).map(label).collect();

@@ -131,7 +131,7 @@ fn tally(Props { row, names, .. }: &Props, in_trial: Option<TrialVerdict>) -> Ht
         Some(TrialVerdict::Lost) => say("bad", "would be lost".to_owned()),
         Some(TrialVerdict::Outdated) => say("bad", "would lose a write".to_owned()),
         Some(TrialVerdict::Survives) => say("safe", "would survive".to_owned()),
-        Some(TrialVerdict::Open) if row.exists() => say("quiet", "in a trial".to_owned()),
+        Some(TrialVerdict::Open) if row.exists() => say("quiet", "under attack".to_owned()),
         Some(TrialVerdict::Open) | None => say(tone, names.apply(row.verdict())),
     }
 }

@@ -13,7 +13,7 @@ pub(crate) fn draw(Report { steps, summary, coverage, confirmation, scenario }: 
     html! {
         <div class="search-result">
             if !steps.is_empty() {
-                <ol data-testid="search-steps">{ for steps.iter().map(|step| html! { <li>{ step.clone() }</li> }) }</ol>
+                <ul data-testid="search-steps">{ for steps.iter().map(|step| html! { <li>{ step.clone() }</li> }) }</ul>
             }
             if let Some(summary) = summary.clone() { <p>{ summary }</p> }
             <p data-testid="search-coverage">{ coverage.clone() }</p>
