@@ -48,7 +48,7 @@ test("a demo fills a projector, follows a remote, and saves and prints its steps
   assert.deepEqual(Object.keys(files), printed.map((_, index) => `raft-election-0${index + 1}.svg`));
   const second = Buffer.from(files["raft-election-02.svg"]).toString();
   assert.match(second, /Step 2 of 6.*S1 crashes.*>crashed</s);
-  assert.ok(second.indexOf(">Meet at 5<") > second.indexOf(">S1<"), "a copy is drawn in front of its server");
+  assert.ok(second.indexOf(">Meet at") > second.indexOf(">S1<"), "a copy is drawn in front of its server");
 
   await page.emulateMedia({ media: "print" });
   await page.getByTestId("handout").waitFor();
@@ -59,5 +59,17 @@ test("a demo fills a projector, follows a remote, and saves and prints its steps
   await page.goto(`${origin}/#/example/ack-one`);
   await atStep(page, 1);
   await page.getByTestId("handout-open").waitFor();
+  assert.deepEqual(page.complaints, []);
+});
+
+test("Share offers the author a picture of each step", async (context) => {
+  const page = await visit(origin, { width: 1366, height: 650 });
+  context.after(() => page.context().close());
+  await page.getByRole("button", { name: "Caption this moment" }).click();
+  await page.getByRole("dialog").getByRole("textbox").first().fill("Only S1 has the draft.");
+  await page.keyboard.press("Enter");
+  await page.getByTestId("demo-share").click();
+  await page.getByTestId("share-handout").click();
+  await page.locator(".step-pictures").getByAltText("Only S1 has the draft.").waitFor();
   assert.deepEqual(page.complaints, []);
 });

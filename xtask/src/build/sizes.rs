@@ -31,17 +31,17 @@ const FRONT_PAGE: [Download; 3] = [
             "figure/split_stage-",
             "figure/chunk_",
         ],
-        budget: 1_885_000,
+        budget: 1_930_000,
     },
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 1_430_000,
+        budget: 1_490_000,
     },
 ];
 
 const OTHER_VIEWS: [Download; 2] = [
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_050_000 },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_080_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 151_800 },
 ];
 

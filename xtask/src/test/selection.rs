@@ -132,6 +132,7 @@ pub const SMOKE: &[Test] = &[
     STORY,
     test("figure", "a figure with a history draws the operations"),
     test("guide", "the six steps are taken"),
+    test("presenting", "Share offers the author"),
     test("parts", "the main part has only"),
     test("parts", "the front page plays without any part"),
     test("parts", "a figure with a scenario of its own gets the reader"),

@@ -19,14 +19,14 @@ pub(super) fn draw(chart: &Chart<'_>, width: f64, height: f64) -> String {
         ),
         format!("<rect class='ground' width='{width}' height='{height}' fill='#fff'/>"),
         text(4.0, 15.0, "start", TITLE),
-        text(width / 2.0, height - 6.0, "middle", "Cost: bytes stored for each byte of data"),
+        text(width / 2.0, height - 4.0, "middle", "Cost: bytes stored for each byte of data"),
     ];
     for &tick in &nines.ticks {
         parts.push(format!("<path class='grid' d='{}' stroke='#dcd7cc'/>", rule(nines.at(tick))));
         parts.push(text(storage.start - 5.0, nines.at(tick) + 4.0, "end", &tick.to_string()));
     }
     parts.extend(
-        storage.ticks.iter().map(|&tick| text(storage.at(tick), nines.start + 18.0, "middle", &format!("{tick}×"))),
+        storage.ticks.iter().map(|&tick| text(storage.at(tick), nines.start + 16.0, "middle", &format!("{tick}×"))),
     );
 
     let (x, y) = if layout.is_wide { (width - 310.0, 15.0) } else { (10.0, 35.0) };

@@ -1,5 +1,7 @@
 //! A primary that has stopped answering, and the server that takes its place.
 
+use std::rc::Rc;
+
 use replicarium_engine::sim::{GroupId, ServerId, Span, Time};
 use replicarium_engine::world::{Event, EventKind, View};
 use replicarium_session::Session;
@@ -59,6 +61,19 @@ impl Failover {
             }
         }
         all
+    }
+
+    /// A coordinator replaces the primaries of all files at nearly the same time, so the first waits for the last.
+    pub(super) fn hold_back(board: &mut Board, session: &Session, view: &View) {
+        let pending: Vec<ServerId> =
+            board.failovers.iter().filter(|one| one.successor().is_none()).map(|one| one.old).collect();
+        for row in board.rows.iter_mut().filter(|row| !pending.is_empty() && row.protocol.has_appointed_leader()) {
+            if Self::of(row, session, view).is_some_and(|own| own.successor().is_some() && pending.contains(&own.old)) {
+                let row = Rc::make_mut(row);
+                row.primary = None;
+                row.is_failing_over = true;
+            }
+        }
     }
 
     fn of(row: &Row, session: &Session, view: &View) -> Option<Self> {

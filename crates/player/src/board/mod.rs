@@ -127,6 +127,7 @@ impl Board {
             lanes: None,
         };
         board.failovers = Failover::all(&board, session, view);
+        Failover::hold_back(&mut board, session, view);
         board
     }
 

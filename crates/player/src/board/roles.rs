@@ -6,7 +6,6 @@ use replicarium_engine::sim::ServerId;
 
 use super::Board;
 use super::column::{Column, ServerState};
-use super::row::Row;
 
 impl Board {
     pub(crate) fn leads_a_file(&self, server: ServerId) -> bool {
@@ -37,12 +36,11 @@ impl Board {
         self.servers_with_roles_per_file().filter(|server| self.leads_a_file(*server))
     }
 
-    /// Whether a primary also holds a file that has none.
+    /// Whether a primary also holds a file that has none, or another file is waiting for a new one.
     fn has_partial_primary(&self) -> bool {
-        // A coordinator replaces the primaries of all files at nearly the same time. Elections end at different times.
-        let is_about_to_get_one = |row: &Row| row.is_failing_over && row.protocol.has_appointed_leader();
-        let mut without_primary = self.files().filter(|row| row.primary.is_none() && !is_about_to_get_one(row));
-        without_primary.any(|row| self.primaries_of_files().any(|server| row.has_copy_on(server)))
+        let mut without_primary = self.files().filter(|row| row.primary.is_none());
+        without_primary
+            .any(|row| self.primaries_of_files().any(|server| row.is_failing_over || row.has_copy_on(server)))
     }
 
     fn has_different_chains(&self) -> bool {

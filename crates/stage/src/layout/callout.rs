@@ -13,6 +13,8 @@ const NARROW: [f64; 3] = [112.0, 88.0, 74.0];
 /// The distances from its client that are tried for a narrow result.
 const DISTANCES: [f64; 7] = [0.0, 12.0, 24.0, 40.0, 60.0, 90.0, 130.0];
 const LINE_HEIGHT: f64 = 14.0;
+/// How far a note stands above its card.
+const NOTE_OVERHANG: f64 = 5.0;
 
 /// A client's result in its place.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -49,6 +51,10 @@ impl Layout {
         taken.extend(reserved);
         if self.logs.is_some() {
             taken.extend(self.overhangs(scene));
+        } else {
+            let noted = scene.cards.iter().filter(|card| !card.notes.is_empty());
+            let cards = noted.filter_map(|card| self.node(card.id.into())).map(|node| node.rect);
+            taken.extend(cards.map(|card| Rect { y: card.y - NOTE_OVERHANG, height: NOTE_OVERHANG, ..card }));
         }
         let points = self.link_points(scene);
         for (client, outcome) in scene.clients.iter().filter_map(|client| Some((client.id, client.outcome.as_ref()?))) {

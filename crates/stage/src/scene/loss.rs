@@ -42,7 +42,7 @@ pub(super) fn mark(chip: &mut Chip, server: ServerId, session: &Session) {
             && let Some(text) = change_label(session, lost.operation, false, LOST_CHARACTERS)
         {
             chip.kind = "survivor";
-            chip.remark = Some(format!("{text} lost"));
+            chip.remark = Some(if text.contains('…') { "a write lost".to_owned() } else { format!("{text} lost") });
             return;
         }
         chip.anomaly = Some(match change_label(session, lost.operation, false, LOST_CHARACTERS) {

@@ -328,6 +328,10 @@ impl<'a> Judge<'a> {
                 }
             }
         }
+        let is_seeking = board.failovers.iter().any(|failover| failover.successor().is_none());
+        if is_seeking && board.columns.iter().any(|column| column.is_running() && board.is_primary(column.id)) {
+            return Err("a server has the badge while a new primary is sought".to_owned());
+        }
         let warnings = board.warnings();
         let mut exposed = self.files().filter(|name| self.current(name).len() < 2 && !self.may_be_deleted(name));
         exposed
