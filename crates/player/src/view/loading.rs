@@ -7,7 +7,8 @@ use crate::parts::{Download, NOT_LOADED, Part};
 /// Downloads a part, says so, and offers to try again after a failure. `done` is called once the part is there.
 pub(super) fn wait_for<T: Copy>(part: &'static Part<T>, done: Callback<()>) -> Html {
     let start = Callback::from(move |()| -> Download<()> { Box::pin(async { part.load().await.map(drop) }) });
-    html! { <Loading {start} {done} /> }
+    // Without a key, the placeholder of one part would stay for the next, and never start that download.
+    html! { <Loading key={std::ptr::from_ref(part).addr()} {start} {done} /> }
 }
 
 /// A new deployment removes the parts of the old program. Free play keeps its run through a reload.
