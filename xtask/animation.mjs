@@ -41,6 +41,7 @@ async function recordUntil(text, seconds) {
       throw new Error(`the page never says "${text}"`);
     }
     await page.clock.runFor(FRAME_MS);
+    await page.getByTestId("loading").waitFor({ state: "detached" });
     frames.push(PNG.sync.read(await page.screenshot({ animations: "disabled" })).data);
   }
 }
