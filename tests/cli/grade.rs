@@ -55,7 +55,7 @@ fn an_assessment_says_what_happened_and_gives_no_advice() {
             practice.contains("Does S1 always send") && !assessment.contains("Does S1 always send"),
             "{assessment}"
         );
-        let count = |report: &str| report.matches("No acknowledged file").count();
+        let count = |report: &str| report.matches("No files lost acknowledged data").count();
         assert!(count(&assessment) > 0 && count(&assessment) == count(&practice), "{assessment}");
     }
 }

@@ -28,7 +28,7 @@ test("each move of a lesson's task is spoken", () =>
     for (const name of ["Check my answer", "Try it yourself", "Crash S1"]) {
       await press(name);
     }
-    await says(page.locator("[data-testid=task-status][aria-live=polite]"), /crashed|unavailable/);
+    await says(page.locator("[data-testid=task-status][aria-live=polite]"), /^Not solved yet\. S1 has stopped, but its disk still has the draft\./);
   }));
 
 test("the lab's one-letter shortcuts can be turned off", () =>
