@@ -12,8 +12,9 @@ const LANE: usize = 36;
 
 /// The verdict in a few words and one sentence.
 pub fn verdict(picture: &Picture) -> Html {
+    let has_dots = picture.rows.iter().flat_map(|row| &row.bars).any(|bar| bar.point.is_some());
     let (class, words, sentence) = match picture.answer {
-        Answer::Yes => ("yes", "Linearizable.", "The numbered dots show a valid order."),
+        Answer::Yes => ("yes", "Linearizable.", if has_dots { "The numbered dots show a valid order." } else { "" }),
         Answer::No => ("no", "Not linearizable.", picture.sentence.as_str()),
         Answer::Unknown => ("unknown", "Unknown.", picture.sentence.as_str()),
     };

@@ -14,6 +14,8 @@ use crate::excerpt::Excerpt;
 pub const STYLES: &str = include_str!("logs.css");
 /// The most entries of a log that are shown.
 pub const COLUMNS_LIMIT: usize = 14;
+/// The state of a server whose term has gone with its disk.
+const KILLED: &str = "killed";
 
 /// What a log has at one index.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -113,7 +115,7 @@ fn cell(view: &ConsensusView, server: &ConsensusServerView, index: u64, session:
 
 fn state(server: &ConsensusServerView) -> String {
     match (server.status, server.role, server.voted_for) {
-        (ServerStatus::Killed, ..) => "killed".to_owned(),
+        (ServerStatus::Killed, ..) => KILLED.to_owned(),
         (ServerStatus::Crashed, ..) => "crashed".to_owned(),
         (ServerStatus::Paused, ..) => "paused".to_owned(),
         (_, Some(ConsensusRole::Follower), Some(vote)) if server.leader.is_none() && vote != server.id => {
@@ -163,7 +165,7 @@ impl Logs {
             html! {
                 <tr class={row.is_leader.then_some("leading")} data-testid={format!("log-{}", row.server)}>
                     <th scope="row" dir="auto" title={row.name.clone()}>{ row.name.clone() }</th>
-                    <td class="term">{ row.term }</td>
+                    <td class="term">{ if row.state == KILLED { "–".to_owned() } else { row.term.to_string() } }</td>
                     { for row.cells[skipped..].iter().map(|cell| draw(cell, is_large)) }
                 </tr>
             }

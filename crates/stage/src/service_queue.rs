@@ -31,6 +31,7 @@ pub struct ServiceQueue {
     /// The first few.
     entries: Vec<Entry>,
     length: usize,
+    has_request: bool,
 }
 
 impl ServiceQueue {
@@ -41,10 +42,12 @@ impl ServiceQueue {
         for work in session.world().queued_work() {
             let index = all.partition_point(|queue| queue.server < work.server);
             if all.get(index).is_none_or(|queue| queue.server != work.server) {
-                all.insert(index, Self { server: work.server, service: work.service, entries: Vec::new(), length: 0 });
+                let (server, service) = (work.server, work.service);
+                all.insert(index, Self { server, service, entries: Vec::new(), length: 0, has_request: false });
             }
             let queue = &mut all[index];
             queue.length += 1;
+            queue.has_request |= work.operation.is_some();
             if queue.length <= PLACES {
                 let request = view.operations.iter().rfind(|one| Some(one.id) == work.operation);
                 let otherwise = if work.operation.is_some() { "request" } else { "update" };
@@ -54,6 +57,12 @@ impl ServiceQueue {
             }
         }
         all
+    }
+
+    /// Whether a client waits for one of the entries. The others are updates from other servers.
+    #[must_use]
+    pub fn has_request(&self) -> bool {
+        self.has_request
     }
 
     /// How long the server needs for each entry.

@@ -89,7 +89,9 @@ fn the_timeout_drains_until_the_coordinator_suspects_the_server() {
 fn three_reads_stand_in_line_at_one_server_or_go_to_three() {
     let queues = |servers| {
         let session = three_reads(servers, 50);
-        ServiceQueue::all(&session, &session.view()).iter().map(ServiceQueue::description).collect::<Vec<_>>()
+        let all = ServiceQueue::all(&session, &session.view());
+        assert!(all.iter().all(ServiceQueue::has_request));
+        all.iter().map(ServiceQueue::description).collect::<Vec<_>>()
     };
     assert_eq!(queues(["S1"; 3]), ["It is busy with one read, and 2 others wait"]);
     assert_eq!(queues(["S1", "S2", "S3"]), ["It is busy with one read"; 3]);

@@ -99,7 +99,9 @@ pub(super) fn draw(table: &Table) -> Html {
     }
     let usual = board.lanes.clone().unwrap_or_else(|| board.lanes_of_rows());
     let in_use = transfers.iter().filter(|one| !one.is_badge()).map(|one| [one.from, one.to]);
-    let ends = usual.into_iter().map(|ends| ends.map(Place::from)).chain(in_use);
+    let queues = table.waits.iter().filter_map(|wait| wait.queue.as_ref());
+    let serving = queues.filter(|queue| queue.has_request()).map(|queue| [Place::Client, Place::Server(queue.server)]);
+    let ends = usual.into_iter().map(|ends| ends.map(Place::from)).chain(in_use).chain(serving);
     let d: String = ends.map(|[one, other]| Lane::between(board, one, other).path()).collect();
     let is_waiting = board.failovers.iter().any(|failover| failover.successor().is_none());
     let answering = table.results.iter().flat_map(|result| &result.outcome.read_from);

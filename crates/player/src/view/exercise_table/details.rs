@@ -37,7 +37,7 @@ fn checksum(content: &Content) -> CellNote {
     let stored = digits(content);
     let differs = content.is_corrupt();
     let value = if differs {
-        format!("{} ≠ {stored}", digits(&Content::new(content.bytes())))
+        format!("{}, not {stored}", digits(&Content::new(content.bytes())))
     } else {
         format!("{stored} ✓")
     };

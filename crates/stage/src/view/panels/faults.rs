@@ -62,7 +62,7 @@ pub(super) fn draw(drawing: &mut Drawing, faults: &Faults, width: f64, names: &N
         let past = axis.bar(row, Span::ZERO, None);
         drawing.text("muted", LEFT, past.y + 10.5, fitted(name, NAMES_WIDTH - 4.0));
         drawing.rect("track", Rect { y: past.centre().y - 0.5, height: 1.0, width: axis.width, ..past });
-        drawing.rect("past", past);
+        drawing.rect("past", Rect { y: past.centre().y - 1.5, height: 3.0, ..past });
     }
     for tick in (0..AXIS_STEP).map(|index| index * steps) {
         let x = axis.x(Span::from_millis(tick * 1_000));
@@ -94,9 +94,13 @@ fn draw_row(drawing: &mut Drawing, faults: &[&Fault], row: usize, axis: &Axis) {
         let bar = axis.bar(row, fault.start, fault.end);
         drawing.rect(&format!("period period-{word}"), bar);
         let length = number(word.len()) * LETTER + 4.0;
-        let x = if length <= bar.width { bar.x } else { bar.right() };
+        let is_inside = length <= bar.width;
+        let x = if is_inside { bar.x } else { bar.right() };
         let limit = faults.get(index + 1).map_or(LEFT + NAMES_WIDTH + axis.width, |next| axis.x(next.start));
         if x + length <= limit {
+            if !is_inside {
+                drawing.rect("backdrop", Rect { x: x + 1.0, width: length - 1.0, ..bar });
+            }
             drawing.text("", x + 2.0, bar.y + 10.5, word.to_owned());
         }
     }
