@@ -1,7 +1,7 @@
 //! What in a run comes from the front page: its scenario, the visitor's commands and the visitor's backup.
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{BackupAction, Command};
 use replicarium_session::Session;
 
 use crate::action::SERVERS_LIMIT;
@@ -50,7 +50,16 @@ pub(crate) fn has_visitors_backup(session: &Session) -> bool {
 
 /// The engine's backups begin with a snapshot. The visitor's exists only once the visitor has made it.
 pub(crate) fn is_before_backup(session: &Session) -> bool {
-    has_visitors_backup(session) && session.backups().iter().all(|backup| backup.point == Some(Span::ZERO))
+    has_visitors_backup(session)
+        && session.backups().iter().all(|backup| backup.point == Some(Span::ZERO))
+        && !is_backed_up_at_start(session)
+}
+
+/// A snapshot that is taken before the clock has moved has the same time as the engine's first one.
+fn is_backed_up_at_start(session: &Session) -> bool {
+    let given = session.commands()[..session.given()].iter().take_while(|timed| timed.at == session.start());
+    let planned = session.scenario().plan.iter().take_while(|timed| timed.at == Time::ZERO);
+    given.chain(planned).any(|timed| matches!(timed.command, Command::Backup { action: BackupAction::Snapshot, .. }))
 }
 
 pub(crate) fn has_workload(session: &Session) -> bool {

@@ -177,6 +177,21 @@ fn under_every_protocol_a_backup_is_older_until_the_offered_restore() {
 }
 
 #[test]
+fn a_backup_that_is_made_before_the_clock_moves_can_be_restored() {
+    let paused = Session::new(Scenario::by_slug("three-copies").unwrap(), 61);
+    let Ok(BackupDecision::BackUp(mut session)) = backup::decide(BackupTask::BackUp, &paused) else {
+        panic!("there is no backup");
+    };
+    assert_eq!(Overview::of(&session).table.board.backup_time, None);
+    let snapshot = backup::snapshot(&session);
+    session.apply(snapshot).unwrap();
+    assert_eq!(Overview::of(&session).table.board.backup_time, Some(Span::ZERO));
+    give(&mut session, Command::Kill { server: ServerId(1) });
+    give(&mut session, Command::AddServer { zone: None });
+    assert_eq!(Overview::of(&session).table.advice.offer.unwrap().label, "Restore draft.txt");
+}
+
+#[test]
 fn each_step_of_a_story_in_the_table_highlights_something() {
     for slug in subject::TABLE_STORIES {
         let session = Session::new(Scenario::by_slug(slug).unwrap(), 61);
