@@ -1,5 +1,6 @@
 //! Carries out the front page's *Back up* and *Restore* in the lab.
 
+use replicarium_engine::world::CommandError;
 use replicarium_player::table::backup::{BackupDecision, BackupTask, decide, opening, snapshot};
 use replicarium_session::Session;
 
@@ -8,6 +9,10 @@ use crate::effect::{Effect, Effects};
 
 pub(crate) fn update(task: BackupTask, session: &Session, out: &mut Effects) {
     out.push(Effect::HideDialog);
+    // The preview of a second restore would count the writes of the first as the user's.
+    if session.world().is_restoring() {
+        return out.error(CommandError::Restoring.to_string());
+    }
     match opening(session) {
         Ok(None) => carry_out(decide(task, session), out),
         // A backup is a setting of the scenario, so the first one continues the run on a new branch.

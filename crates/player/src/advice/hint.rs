@@ -47,7 +47,7 @@ pub(crate) fn beside_table(session: &Session, view: &View, board: &Board) -> Adv
     let restart = button.take_if(|remedy| matches!(remedy.command, Command::Restart { .. }));
     let text = match outage(session, view) {
         Some(outage) => outage,
-        None if button.is_some() || restart.is_some() => String::new(),
+        None if button.is_some() || restart.is_some() || session.world().is_restoring() => String::new(),
         None if board.files().next().is_none() => "Write a file, and watch where it goes.".to_owned(),
         None => "Kill a server: which files survive?".to_owned(),
     };

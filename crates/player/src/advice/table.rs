@@ -244,7 +244,9 @@ impl<'a> Situation<'a> {
         if is_busy {
             return None;
         }
-        let advice = if self.has_staying_server() {
+        let advice = if let Some(advice) = self.complete_write_quorum(row) {
+            advice
+        } else if self.has_staying_server() {
             let preview = RestorePreview::of(self.view, self.board, Some(row.file));
             Advice::with_step("", preview.label(), Step::Restore(row.file)).pointing_at(preview.command())
         } else {
@@ -253,6 +255,15 @@ impl<'a> Situation<'a> {
         };
         let lesson = if row.status == Status::Deleted { "Replicas copy mistakes too." } else { "" };
         Some(advice.after_claim(claim(row, FileFact::InBackup)).after(lesson))
+    }
+
+    /// Without a leader, nothing moves a file to the running servers. A restore waits for a quorum of its own.
+    pub(crate) fn complete_write_quorum(&self, row: &Row) -> Option<Advice> {
+        let needed = row.protocol.quorums()?.write;
+        let own = || self.board.columns.iter().filter(|column| row.placed.contains(&column.id));
+        let running = own().filter(|column| column.is_running()).count();
+        let away = own().find(|column| !column.is_running()).filter(|_| running < needed)?;
+        Some(bring_back(away, "Too few of its servers are running for a quorum."))
     }
 
     pub(crate) fn has_requests(&self) -> bool {

@@ -5,8 +5,10 @@ use replicarium_session::Session;
 
 use crate::advice::{Advice, Rescue, Situation, Step, hint};
 use crate::board::Board;
+use crate::board::claim::{Claim, ClusterFact};
 use crate::board::origin::given;
 use crate::board::row::{CellState, Row, Status};
+use crate::story::short_name;
 use crate::timeline::AFTER_ACTION;
 
 /// What advice depends on, apart from the run.
@@ -29,12 +31,24 @@ pub(super) fn of(session: &Session, view: &View, board: &Board, undo: &UndoState
         Advice::with_step("This is a replay. An action now starts a new branch.", "Back to now", Step::BackToNow)
     } else if is_as_on_front_page {
         situation.advice(|| None)
+    } else if session.world().is_restoring() {
+        during_restore(&situation)
     } else {
         // An outage comes first, since a restore or a new copy would have to wait for its end.
         let is_available = board.files().all(|row| row.status != Status::Unavailable);
         situation.recovery().filter(|_| is_available).unwrap_or_else(|| hint::beside_table(session, view, board))
     };
     Advice { meant: None, ..advice }
+}
+
+fn during_restore(now: &Situation<'_>) -> Advice {
+    let mut kept = now.board.rows.iter().filter(|row| row.backup.is_some());
+    let waiting = kept.find_map(|row| {
+        Some(now.complete_write_quorum(row)?.after(&format!("The restore of {} waits.", short_name(&row.name))))
+    });
+    waiting.unwrap_or_else(|| {
+        hint::beside_table(now.session, now.view, now.board).after(&Claim::Cluster(ClusterFact::Restoring).sentence())
+    })
 }
 
 /// A file that the last command has destroyed, and that one more copy would have saved.

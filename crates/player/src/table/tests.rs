@@ -177,6 +177,40 @@ fn under_every_protocol_a_backup_is_older_until_the_offered_restore() {
 }
 
 #[test]
+fn under_every_protocol_the_advice_leads_from_the_loss_of_all_servers_to_a_finished_restore() {
+    for protocol in ["primary-replica", "chain", "raft", "quorum", "erasure", "multi-primary"] {
+        for restores_at_once in [false, true] {
+            let Ok(BackupDecision::BackUp(mut session)) = backup::decide(BackupTask::BackUp, &six_servers(protocol))
+            else {
+                panic!("{protocol}: there is no backup");
+            };
+            let snapshot = backup::snapshot(&session);
+            give(&mut session, snapshot);
+            (1..=6).for_each(|number| give(&mut session, Command::Kill { server: ServerId(number) }));
+            let restore = |file: &str| Command::RestoreFile { file: file.to_owned(), backup: None, to: None };
+            if restores_at_once {
+                give(&mut session, Command::AddServer { zone: None });
+                give(&mut session, restore(FILES[0]));
+            }
+            let mut followed = Vec::new();
+            while session.world().recoveries().iter().all(|recovery| recovery.finished.is_none()) {
+                let Table { advice, board, .. } = Overview::of(&session).table;
+                followed.push(advice.text);
+                assert!(followed.len() <= 12, "{protocol}: {followed:#?}");
+                match advice.offer.map(|offer| offer.step) {
+                    Some(Step::Give(command)) => give(&mut session, command),
+                    Some(Step::Restore(file)) => {
+                        let row = board.rows.iter().find(|row| row.file == file).unwrap();
+                        give(&mut session, restore(&row.name));
+                    }
+                    _ => session.advance(session.now() + Span::from_millis(800)),
+                }
+            }
+        }
+    }
+}
+
+#[test]
 fn a_backup_that_is_made_before_the_clock_moves_can_be_restored() {
     let paused = Session::new(Scenario::by_slug("three-copies").unwrap(), 61);
     let Ok(BackupDecision::BackUp(mut session)) = backup::decide(BackupTask::BackUp, &paused) else {
