@@ -6,12 +6,13 @@ use replicarium_session::Session;
 
 use crate::act::{Act, Dialog};
 use crate::effect::{Effect, Effects};
+use crate::labels::sentence;
 
 pub(crate) fn update(task: BackupTask, session: &Session, out: &mut Effects) {
     out.push(Effect::HideDialog);
     // The preview of a second restore would count the writes of the first as the user's.
     if session.world().is_restoring() {
-        return out.error(CommandError::Restoring.to_string());
+        return out.error(sentence(&CommandError::Restoring.to_string()));
     }
     match opening(session) {
         Ok(None) => carry_out(decide(task, session), out),

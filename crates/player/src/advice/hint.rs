@@ -73,8 +73,11 @@ fn outage(session: &Session, view: &View) -> Option<String> {
     })
 }
 
-/// A readable file, if a server is down and no read has been tried since the last fault.
+/// A readable file, if a server is down and no read has been tried since the last fault. A restore comes first.
 fn read(session: &Session, view: &View) -> Option<Remedy> {
+    if session.world().is_restoring() {
+        return None;
+    }
     view.servers.iter().find(|server| server.status != ServerStatus::Up)?;
     let fault = session.events().incidents().iter().rfind(|event| event.importance() == Importance::Fault)?;
     let mut reads = view.operations.iter().filter(|one| one.kind == OperationKind::Read && one.started >= fault.at);
