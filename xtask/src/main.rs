@@ -124,7 +124,7 @@ enum Task {
         /// suite, and the optimized front page.
         #[arg(long)]
         ci: bool,
-        /// Like --ci, on the whole optimized site, with layout matrices, all npm tests, wasm-pack and the installation.
+        /// Like --ci, on the whole optimized site, with all browser and npm tests, wasm-pack and the installation.
         #[arg(long, conflicts_with = "quick")]
         full: bool,
         /// Like --full, with whole matrices, new random seeds for this many seconds, other browsers, a real Slurm,

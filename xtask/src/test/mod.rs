@@ -208,7 +208,7 @@ impl Runner<'_> {
     }
 
     /// The tests of a browser suite that belong to this level and have not run as journeys.
-    fn rest_of(&self, journeys: &[Test], layout_matrices: &[Test]) -> Selection<'_> {
+    fn rest_of(&self, journeys: &[Test], slow: &[Test]) -> Selection<'_> {
         if let Some(filter) = self.filter {
             return Selection::Matching(filter);
         }
@@ -217,18 +217,18 @@ impl Runner<'_> {
             left_out.extend(journeys);
         }
         if self.level == Level::Ci {
-            left_out.extend(layout_matrices);
+            left_out.extend(slow);
         }
         Selection::Except(left_out)
     }
 
     fn lab(&self) -> Result<Tally> {
-        let selection = self.rest_of(&[], selection::LAB_LAYOUTS);
+        let selection = self.rest_of(&[], selection::SLOW_LAB);
         self.count(&mut site_tests::lab(self.project, &self.browser()?.fastest(), &selection)?)
     }
 
     fn site(&self) -> Result<Tally> {
-        let selection = self.rest_of(selection::JOURNEYS, selection::SITE_LAYOUTS);
+        let selection = self.rest_of(selection::JOURNEYS, selection::SLOW_SITE);
         self.count(&mut site_tests::site(self.project, &self.browser()?.fastest(), &selection)?)
     }
 

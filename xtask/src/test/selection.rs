@@ -85,21 +85,26 @@ pub fn journeys(filter: Option<&str>) -> Result<Vec<Test>> {
     Ok(journeys)
 }
 
-/// The layout matrices in `tests/lab/`, which CI leaves to `--full`.
-pub const LAB_LAYOUTS: &[Test] = &[
+/// The layout matrices and other slow tests in `tests/lab/`, which CI leaves to `--full`.
+pub const SLOW_LAB: &[Test] = &[
     test("boxes", "nothing overlaps"),
     test("challenge", "every challenge has few controls"),
+    test("clock", "a full run stops and offers"),
     test("lesson", "every lesson shows its verdicts without scrolling"),
     test("lesson", "every prediction is visible"),
+    test("spacetime", "axe finds nothing in the diagram in the dark"),
+    test("variations", "every button of every scenario shows"),
 ];
 
 /// The same in `tests/site/`.
-pub const SITE_LAYOUTS: &[Test] = &[
+pub const SLOW_SITE: &[Test] = &[
+    test("figure", "second part follow the scroll"),
     test("figure", "the whole cluster is in sight at every size"),
     test("figure-looks", "Raft fits a phone"),
     test("front", "three to eight servers fit every screen"),
     test("legibility", "every step of every story"),
     test("placeholder", "on every screen the picture has"),
+    test("storage", "students who share a browser each get their own code"),
 ];
 
 /// The ignored native tests that only `--deep` runs. The suite `native` runs the others, which are merely slow.
@@ -166,9 +171,9 @@ mod tests {
     fn each_listed_test_is_in_its_file() {
         let project = Project::find().unwrap();
         let read = |path: String| files::read_text(&project.root().join(path)).unwrap();
-        let in_browser = [JOURNEYS, SITE_LAYOUTS, SMOKE].concat();
+        let in_browser = [JOURNEYS, SLOW_SITE, SMOKE].concat();
         for (folder, tests) in
-            [(test_files::SITE, &in_browser[..]), (test_files::LAB, LAB_LAYOUTS), (test_files::NPM, SLOW_NPM)]
+            [(test_files::SITE, &in_browser[..]), (test_files::LAB, SLOW_LAB), (test_files::NPM, SLOW_NPM)]
         {
             for Test { file, name } in tests {
                 assert!(!name.contains(|letter| r"\^$.|?*+()[]{}".contains(letter)), "{name} is no plain pattern");
