@@ -12,7 +12,7 @@ use super::verdicts;
 
 const SEEDS_LIMIT: u64 = 1_000;
 /// Mutations that only state machine tests detect: see `crates/engine/tests/protocol/`.
-pub const BY_THE_STATE_MACHINE: [Mutation; 2] = [Mutation::CountOldAcks, Mutation::KeepAcksOfLostDisk];
+pub const BY_THE_STATE_MACHINE: [Mutation; 1] = [Mutation::KeepAcksOfLostDisk];
 /// A mutation that random runs rarely trigger. [`verdicts`] has a short run for it.
 pub const BY_A_VERDICT_TEST: Mutation = Mutation::LedgerIgnoresUndoneDeletions;
 

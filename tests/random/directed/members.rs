@@ -2,8 +2,8 @@
 
 use replicarium::replication::mutation::Mutation;
 use replicarium::replication::{Acks, Detector, Policy};
-use replicarium::sim::Span;
-use replicarium::world::{Command, WorldSettings};
+use replicarium::sim::{Content, Span};
+use replicarium::world::{Command, CopyCount, Placement, WorldSettings};
 
 use super::{COORDINATOR, Directed, S1, S2, S3, S4, constant_latency, cut, disk, heal, link, write, write_to};
 
@@ -21,6 +21,9 @@ pub fn runs() -> Vec<Directed> {
             .with(constant_latency)
             .with_policy(acks_of_all)
             .with_policy(patient),
+        Directed::new(Mutation::CountOldAcks, "acknowledged-is-kept", ack_of_a_dropped_copy())
+            .with(constant_latency)
+            .with_policy(acks_of_all),
         Directed::new(Mutation::TakeOldLeave, "acknowledged-is-kept", needed_again())
             .with(four_servers)
             .with_policy(patient),
@@ -52,6 +55,24 @@ fn caught_up_some_time_ago() -> Vec<(Command, u64)> {
         (write(), 50),
         (Command::Crash { server: S1 }, 0),
         (Command::Crash { server: S3 }, 4_000),
+    ]
+}
+
+/// An ack of S2 is delayed until S2 has dropped its copy and is joining again. S2 can't catch up, so it must not replace S1.
+fn ack_of_a_dropped_copy() -> Vec<(Command, u64)> {
+    let file = || "draft.txt".to_owned();
+    let copies = |count| Command::SetCopies { file: file(), copies: CopyCount::Exactly(count), server: Some(S2) };
+    let placement = Placement::OneServer(S1).adjustable();
+    vec![
+        (Command::Write { file: file(), content: Content::new(b"the first version"), placement }, 200),
+        (copies(2), 300),
+        (link(S2, S1, 375, true), 0),
+        (write_to(&file()), 20),
+        (link(S2, S1, 1, false), 400),
+        (copies(1), 500),
+        (Command::CutOneWay { from: S1.into(), to: S2.into() }, 0),
+        (copies(2), 800),
+        (Command::Crash { server: S1 }, 500),
     ]
 }
 
