@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::check::Oracle as _;
+use replicarium_engine::world::ledger::Verdict;
 
 use crate::action::{Action, OnServer};
 use crate::model::FileModel;
@@ -51,7 +52,11 @@ pub fn repaired(story: &Story, servers: &[ServerState]) -> Story {
         actions.push(Action::Heal);
         actions.extend(others.map(|id| Action::Server(OnServer::CutOff, *id)));
     }
-    actions.into_iter().fold(story.clone(), |story, action| story.with(action).unwrap_or(story)).settled()
+    with_accepted(story, actions).settled()
+}
+
+fn with_accepted(story: &Story, actions: impl IntoIterator<Item = Action>) -> Story {
+    actions.into_iter().fold(story.clone(), |story, action| story.with(action).unwrap_or(story))
 }
 
 pub fn gray_servers(story: &Story, file: &FileModel) -> Vec<ServerState> {
@@ -65,6 +70,22 @@ fn cause_outage(story: &Story, file: &FileModel, servers: &[ServerState]) -> boo
 /// No cluster can keep clients away from a server whose fault it can't see.
 pub fn is_gray_outage(story: &Story, file: &FileModel) -> bool {
     Exemption::GrayFailure.applies_if(cause_outage(story, file, &gray_servers(story, file)))
+}
+
+/// Where the protocol allows a stale read, a faulty holder of the file must explain it. Once the holders are repaired,
+/// a read must be fresh, and the ledger must know that.
+pub fn is_stale_read(story: &Story, file: &FileModel) -> bool {
+    let mut holders = ServerState::all(story, file);
+    holders.retain(|server| server.condition.is_faulty_holder());
+    let ends_with_repair = || {
+        let start =
+            |server: &ServerState| [OnServer::Restart, OnServer::Resume].map(|one| Action::Server(one, server.id));
+        let story = repaired(&with_accepted(story, holders.iter().flat_map(start)), &holders);
+        let file = story.file(file.name);
+        story.world.ledger_reason(file.id).0 != Verdict::Unavailable
+            && story.read(file).is_ok_and(|copy| file.is_fresh(&story.world, copy.as_ref()))
+    };
+    Exemption::StaleRead.applies_if(file.may_read_stale(&story.world) && !holders.is_empty() && ends_with_repair())
 }
 
 /// Whether a faulty member holds a file up, and would have lost its role without the last change.

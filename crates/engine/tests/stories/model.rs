@@ -88,8 +88,24 @@ impl FileModel {
         matches!(self.subject, Subject::File(Placement::Adjustable(_)))
     }
 
-    pub fn may_read_stale(&self, world: &World) -> bool {
+    pub fn is_eventually_consistent(&self, world: &World) -> bool {
         world.contract(self.group(world)).consistency() == Consistency::Eventual
+    }
+
+    /// Whether the protocol lets a read miss an acknowledged write. Strict quorums with R + W > N don't.
+    pub fn may_read_stale(&self, world: &World) -> bool {
+        let description = world.description(self.group(world));
+        let sizes = description.quorums().zip(description.servers());
+        let overlap = sizes.is_some_and(|(quorums, servers)| quorums.read + quorums.write > servers);
+        self.is_eventually_consistent(world) && (!overlap || world.settings().policy.quorum.sloppy)
+    }
+
+    /// Whether a read that misses no acknowledged change can return this.
+    pub fn is_fresh(&self, world: &World, read: Option<&Copy>) -> bool {
+        let possible = self.possible();
+        // A deletion leaves the siblings that it has not seen.
+        let is_sibling = self.has_siblings(world) && possible.contains(&None);
+        is_sibling || possible.contains(&read.and_then(|copy| value_of(copy.content.as_ref())))
     }
 
     pub fn has_siblings(&self, world: &World) -> bool {

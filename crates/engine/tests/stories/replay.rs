@@ -1,6 +1,6 @@
 //! Checks one story wherever it settles, and at its end. `failed.txt` keeps stories that once broke a rule.
 
-use crate::action::Action;
+use crate::action::{Action, OnFile, OnServer};
 use crate::rules::{self, Checked, Violation};
 use crate::start::Start;
 use crate::story::Story;
@@ -69,6 +69,25 @@ fn unknown_words_and_refused_actions_are_errors() {
         ("raft ABC all asleep 1: Kill(S1)", "the start is not valid"),
     ] {
         assert_eq!(parse(line).err().as_deref(), Some(error));
+    }
+}
+
+#[test]
+fn only_a_faulty_holder_excuses_a_stale_read_and_never_with_overlapping_quorums() {
+    for (start, is_holder, expected) in [
+        ("multi-primary ABC ring awake 1:", true, Ok(())),
+        ("multi-primary ABC ring awake 1:", false, Err(Violation::WrongValue)),
+        ("quorum ABC shared awake 1:", true, Err(Violation::WrongValue)),
+        ("erasure ABCD shared awake 1:", true, Err(Violation::WrongValue)),
+        ("erasure-3+2 ABCDE shared awake 1:", true, Err(Violation::WrongValue)),
+    ] {
+        let story = parse(start).unwrap();
+        let file = &story.files[0];
+        let stale = story.probe(file);
+        let server = story.world.servers().find(|id| file.copy_on(&story.world, *id).is_some() == is_holder).unwrap();
+        let story = story.with(Action::File(OnFile::Write, file.name)).unwrap().settled();
+        let story = story.with(Action::Server(OnServer::Crash, server)).unwrap().settled();
+        assert_eq!(rules::check_value(&story, &story.files[0], &stale), expected, "{story}");
     }
 }
 

@@ -9,7 +9,7 @@ use replicarium_engine::world::{Advice, Blocker, Intervention};
 use crate::action::{Action, OnFile};
 use crate::copies;
 use crate::exemptions::{self, Exemption};
-use crate::model::{FileModel, value_of};
+use crate::model::FileModel;
 use crate::state::{Links, Process, ServerState};
 use crate::story::{Probe, Story};
 
@@ -89,24 +89,14 @@ pub fn check_value(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
     require(copy.as_ref().is_none_or(|copy| file.was_written(copy)), Violation::WrongValue)?;
     require(
         verdict != Verdict::Unavailable
-            || may_miss_writes(story, file)
+            || exemptions::is_stale_read(story, file)
             || exemptions::has_endless_elections(story, file),
         Violation::FalseOutage,
     )?;
     if let Some(last) = file.acknowledged().filter(|last| lost.contains(&last.operation)) {
         return require(copy.as_ref().is_none_or(|copy| copy.write.operation != last.operation), Violation::FalseLoss);
     }
-    let value = copy.as_ref().and_then(|copy| value_of(copy.content.as_ref()));
-    // A deletion leaves the siblings that it has not seen.
-    let is_sibling = file.has_siblings(&story.world) && file.possible().contains(&None);
-    require(file.possible().contains(&value) || is_sibling || may_miss_writes(story, file), Violation::WrongValue)
-}
-
-/// Even where the contract allows a stale read, some server must have a fault that explains it.
-fn may_miss_writes(story: &Story, file: &FileModel) -> bool {
-    let is_faulty = |server: &ServerState| !server.condition.is_usable() && server.condition.process != Process::Killed;
-    Exemption::StaleRead
-        .applies_if(file.may_read_stale(&story.world) && ServerState::all(story, file).iter().any(is_faulty))
+    require(file.is_fresh(&story.world, copy.as_ref()) || exemptions::is_stale_read(story, file), Violation::WrongValue)
 }
 
 /// Follows the product's advice for a file until there is none. Returns whether there was any.

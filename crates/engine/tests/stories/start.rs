@@ -5,6 +5,16 @@ use std::fmt;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::Placement;
 
+/// The number of data shards, if the protocol is erasure coding. There are always two parity shards, and only 3+2
+/// promises linearizable reads.
+pub fn data_shards(protocol: &str) -> Option<u8> {
+    match protocol {
+        "erasure" => Some(2),
+        "erasure-3+2" => Some(3),
+        _ => None,
+    }
+}
+
 /// The files or services that one enumeration and one series of walks cover.
 #[derive(Clone, Copy)]
 pub struct Family {
@@ -17,7 +27,7 @@ impl Family {
     pub fn chosen() -> Vec<Self> {
         let with_leader = ["primary-replica", "chain", "raft"];
         let mut all = with_leader.map(|protocol| Self { protocol, kind: "adjustable" }).to_vec();
-        for protocol in with_leader.into_iter().chain(["quorum", "multi-primary", "erasure"]) {
+        for protocol in with_leader.into_iter().chain(["quorum", "multi-primary", "erasure", "erasure-3+2"]) {
             all.extend(["shared", "single", "ring"].map(|kind| Self { protocol, kind }));
         }
         all.extend(["standby", "active"].map(|kind| Self { protocol: "primary-replica", kind }));
@@ -32,7 +42,11 @@ impl Family {
     }
 
     pub fn clusters(self) -> [&'static str; 2] {
-        if self.protocol == "erasure" { ["ABCD", "AABBC"] } else { ["ABC", "AABB"] }
+        match data_shards(self.protocol) {
+            None => ["ABC", "AABB"],
+            Some(2) => ["ABCD", "AABBC"],
+            Some(_) => ["ABCDE", "AABBCC"],
+        }
     }
 
     pub fn single_files(self) -> Vec<&'static str> {
@@ -91,7 +105,7 @@ impl Start {
 
     pub fn subjects(self) -> impl Iterator<Item = Subject> {
         let single = Placement::OneServer(ServerId(1));
-        let ring = Placement::Ring { factor: if self.protocol == "erasure" { 4 } else { 2 } };
+        let ring = Placement::Ring { factor: data_shards(self.protocol).map_or(2, |data| data + 2) };
         self.copies.split('+').map(move |copies| match copies {
             "one" => Subject::File(single.adjustable()),
             "two" => Subject::File(ring.adjustable()),

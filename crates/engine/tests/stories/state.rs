@@ -69,6 +69,11 @@ impl Condition {
         is_gray && self.role != Role::Outsider
     }
 
+    /// Whether it has the file or should have it, and a fault that can be repaired.
+    pub fn is_faulty_holder(self) -> bool {
+        (self.is_assigned || self.disk != Disk::Empty) && !self.is_usable() && self.process != Process::Killed
+    }
+
     pub fn is_member(self) -> bool {
         matches!(self.role, Role::Leader | Role::Member)
     }

@@ -14,7 +14,7 @@ use replicarium_engine::world::{
 
 use crate::action::{Action, OnFile, OnServer};
 use crate::model::{FileModel, value_of};
-use crate::start::{Start, Subject};
+use crate::start::{Start, Subject, data_shards};
 use crate::state::ServerState;
 
 const NAMES: [&str; 2] = ["a", "b"];
@@ -60,9 +60,10 @@ impl Story {
     pub fn new(start: Start) -> Self {
         let servers = start.zones.bytes().map(|letter| ZoneId(letter - b'A')).collect();
         let mut settings = WorldSettings { servers, ..WorldSettings::default() };
-        settings.policy.files = ProtocolKind::for_files(start.protocol).expect("the protocol exists");
+        let data_shards = data_shards(start.protocol);
+        let protocol = if data_shards.is_some() { "erasure" } else { start.protocol };
+        settings.policy.files = ProtocolKind::for_files(protocol).expect("the protocol exists");
         settings.policy.control.repair_after = Span::from_millis(500);
-        settings.policy.erasure.data_shards = 2;
         if let Some(Subject::Service(mode)) = start.subjects().next() {
             let protocol = ProtocolKind::service(mode).expect("the mode exists");
             settings.services.push(ServiceSettings {
@@ -74,8 +75,9 @@ impl Story {
         settings.coordinators = settings.needs_coordinator().into();
         settings.clients[0].attempts = 10;
         settings.clients[0].time_out = Span::from_millis(1_500);
-        // A write of shards waits for stragglers in each of its phases, and an earlier retry would compete with it.
-        if start.protocol == "erasure" {
+        if let Some(data_shards) = data_shards {
+            settings.policy.erasure.data_shards = data_shards.into();
+            // A write of shards waits for stragglers in each of its phases, and an earlier retry would compete with it.
             settings.clients[0].attempt_time_out = Span::from_millis(450);
         }
         let mut backup = BackupSettings::new(BACKUP);
@@ -122,7 +124,7 @@ impl Story {
                 && self.is_settled()
                 && next.world.backups()[0].point != self.world.backups()[0].point
                 && !next.world.backups()[0].missing.contains(&file.id)
-                && !file.may_read_stale(&self.world)
+                && !file.is_eventually_consistent(&self.world)
                 && let Ok(copy) = self.read(file)
             {
                 file.backed_up = BTreeSet::from([copy.and_then(|copy| value_of(copy.content.as_ref()))]);
