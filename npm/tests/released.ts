@@ -9,6 +9,7 @@ import type * as r15777d78 from "./released/15777d78/types.js";
 import type * as r444882f7 from "./released/444882f7/types.js";
 import type * as r410fba06 from "./released/410fba06/types.js";
 import type * as r869d3d05 from "./released/869d3d05/types.js";
+import type * as c4c281b3 from "./released/c4c281b3/types.js";
 
 type None<Names extends never> = Names;
 
@@ -90,6 +91,10 @@ export type Checked = [
   None<NarrowedValues<r869d3d05.Values>>,
   None<ChangedExports<r869d3d05.Module>>,
   None<ChangedCluster<r869d3d05.Module["Cluster"]>>,
+  None<ChangedReports<c4c281b3.Reports>>,
+  None<NarrowedValues<c4c281b3.Values>>,
+  None<ChangedExports<c4c281b3.Module>>,
+  None<ChangedCluster<c4c281b3.Module["Cluster"]>>,
 ];
 
 // Each comparison notices a break.

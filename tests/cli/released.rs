@@ -17,8 +17,10 @@ const UPGRADES: [(&str, &str); 3] = [
     ("AckCounted.data.by: number", "AckCounted.data.by: string"),
 ];
 
-const RELEASES: [&str; 9] =
-    ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "410fba06", "869d3d05"];
+const RELEASES: [&str; 10] = [
+    "f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "410fba06", "869d3d05",
+    "c4c281b3",
+];
 
 fn folder(release: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(release)
@@ -146,6 +148,11 @@ fn the_exit_codes_and_json_fields_of_410fba06_are_kept() {
 #[ignore = "slow"]
 fn the_exit_codes_and_json_fields_of_869d3d05_are_kept() {
     check_outputs("869d3d05", &[]);
+}
+
+#[test]
+fn the_exit_codes_and_json_fields_of_c4c281b3_are_kept() {
+    check_outputs("c4c281b3", &[]);
 }
 
 #[test]

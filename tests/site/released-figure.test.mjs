@@ -180,7 +180,7 @@ test("nines: the released attributes, property and event work", async () => {
 
 test("figure: every released action and caption topic is reported", async () => {
   const page = await article();
-  for (const one of [...released.actions, ...added.actions, ...latest.actions]) {
+  for (const one of [...released.actions, ...added.actions, ...latest.actions, ...fixture("c4c281b3/figure.json").actions]) {
     const figure = await show(page, one);
     if (one.fromTheEnd) {
       await figure.getByTestId("timeline").press("End");
@@ -243,6 +243,9 @@ const VIEWS = {
   table: "#front .board",
   gallery: "#front .gallery",
   lab: "#app [data-testid=view-spacetime]",
+  "lab's table": "#app [data-testid=table]",
+  "lab's stage": "#app [data-testid=stage]:not([role=grid])",
+  "space-time diagram": "#app [data-testid=spacetime]",
   map: "#app [data-testid=course]",
   exercise: "#app [data-testid=exercise]",
   "student ID": "#app [data-testid=student-id]",
@@ -259,7 +262,7 @@ test("the released addresses of the site open their views", async () => {
   const page = await visit("about:blank");
   // The offline worker would fetch the whole site.
   await page.addInitScript("delete Navigator.prototype.serviceWorker");
-  const routes = ["44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7"].flatMap((release) => fixture(`${release}/routes.json`));
+  const routes = ["44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "c4c281b3"].flatMap((release) => fixture(`${release}/routes.json`));
   for (const { address, shows, server, text, seed, exercise, settings = {}, inputs } of routes) {
     await page.goto(SITE + address);
     await page.locator(VIEWS[shows]).first().waitFor();

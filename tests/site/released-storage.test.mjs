@@ -1,11 +1,11 @@
-// What the releases stored for a student, in a learning platform and in the browser.
+// What the releases stored for a student or a visitor, in a learning platform and in the browser.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { dist, folder, serve, visit, within } from "./browser.mjs";
+import { dist, folder, serve, until, visit, within } from "./browser.mjs";
 import { fixture } from "./released.mjs";
-import { says } from "./simple.mjs";
+import { says, speedUp } from "./simple.mjs";
 
 const TASK = "survive-a-restart";
 const { origin } = await serve({
@@ -71,3 +71,73 @@ test("a released SCORM record resumes from its longer part", async () => {
   assert.match(progress, /^attempt = /m);
   await page.context().close();
 });
+
+/** Runs in the page: fills the browser's storage as a release left it. Bytes are in Base64. */
+async function fillStorage({ localStorage: texts, database: { name, version, stores } }) {
+  Object.assign(localStorage, texts);
+  const request = indexedDB.open(name, version);
+  request.onupgradeneeded = () => {
+    for (const [storeName, values] of Object.entries(stores)) {
+      const store = request.result.createObjectStore(storeName);
+      for (const [key, value] of Object.entries(values)) {
+        store.put(typeof value === "string" ? Uint8Array.from(atob(value), (letter) => letter.charCodeAt(0)) : value, key);
+      }
+    }
+  };
+  await new Promise((resolve) => (request.onsuccess = resolve));
+  request.result.close();
+}
+
+/** Runs in the page: the keys of a database's records. */
+async function recordIds(name) {
+  const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+  const database = await result(indexedDB.open(name));
+  const ids = await result(database.transaction("bytes").objectStore("bytes").getAllKeys());
+  database.close();
+  return ids;
+}
+
+// Its visitor wrote mine.txt, killed S1, and took the kill back.
+const cluster = fixture("c4c281b3/storage.json");
+
+for (const [where, isSameTab] of [["in its tab", true], ["at the next visit", false]]) {
+  test(`a released cluster of the front page continues ${where}, and is saved again`, async () => {
+    const page = await visit(`${origin}/school`);
+    // The offline worker would fetch the whole site.
+    await page.context().addInitScript("delete Navigator.prototype.serviceWorker");
+    await page.evaluate(fillStorage, cluster);
+    await page.evaluate((texts) => Object.assign(sessionStorage, texts), isSameTab ? cluster.sessionStorage : {});
+    await page.goto(`${origin}/site/index.html`);
+    if (!isSameTab) {
+      await page.getByTestId("saved-open").click();
+    }
+    await says(page.getByTestId("copy-S1-mine.txt"), /My own words/);
+    await speedUp(page);
+    await page.getByTestId("redo").click();
+    await says(page.getByTestId("copy-S1-mine.txt"), /gone/);
+    await page.getByTestId("write").click();
+    await page.getByTestId("file-name").fill("later.txt");
+    await page.getByTestId("file-text").fill("Later words");
+    await page.getByTestId("file-write").click();
+    await says(page.getByTestId("copy-S2-later.txt"), /Later words/);
+    await says(page.getByTestId("play"), /Replay/);
+    const [releasedId] = Object.keys(cluster.database.stores.bytes);
+    // An ID ends with the checksum of its record's writes.
+    const checksum = (id) => id.split("_")[1];
+    await until(async () => {
+      const ids = await page.evaluate(recordIds, cluster.database.name);
+      return ids.length === 1 && checksum(ids[0]) !== checksum(releasedId);
+    }, "a record with the later write replaces the released one");
+    await page.close();
+
+    const next = await visit(`${origin}/site/index.html`, { context: page.context() });
+    await next.getByTestId("saved-open").click();
+    await says(next.getByTestId("copy-S2-later.txt"), /Later words/);
+    await next.getByTestId("undo").click();
+    await next.getByTestId("file-later.txt").waitFor({ state: "detached" });
+    await next.getByTestId("undo").click();
+    await says(next.getByTestId("copy-S1-mine.txt"), /My own words/);
+    assert.deepEqual([...page.complaints, ...next.complaints], []);
+    await page.context().close();
+  });
+}

@@ -4,7 +4,7 @@ use std::fs;
 use std::sync::Arc;
 
 use replicarium::replication::{Acks, Failover};
-use replicarium::session::{Fulfilment, Scenario, Session};
+use replicarium::session::{Fulfilment, Scenario, Session, StagePart};
 use replicarium::sim::{ServerId, Time};
 use replicarium::world::Command;
 
@@ -57,6 +57,7 @@ fn stories_meet_their_expectations_at_every_step() {
     check("eab82651/scenarios", 45, false);
     check("15777d78/scenarios", 27, false);
     check("869d3d05/scenarios", 2, false);
+    check("c4c281b3/scenarios", 3, false);
 }
 
 #[test]
@@ -66,6 +67,7 @@ fn keywords_that_no_built_in_scenario_uses_still_work() {
     check("15777d78/own-scenarios", 11, false);
     check("410fba06/own-scenarios", 2, false);
     check("869d3d05/own-scenarios", 2, false);
+    check("c4c281b3/own-scenarios", 3, false);
     let scenario = parse("fda7da14/own-scenarios/primary-replica.toml");
     for number in 1..=3 {
         scenario.varied(Some(number)).unwrap_or_else(|error| panic!("{error}"));
@@ -76,6 +78,13 @@ fn keywords_that_no_built_in_scenario_uses_still_work() {
 fn scenarios_with_adjustable_files_and_a_saved_demo_meet_their_expectations() {
     check("444882f7/scenarios", 3, false);
     check("444882f7/own-scenarios", 5, false);
+}
+
+#[test]
+fn scenarios_keep_the_parts_that_their_stage_shows() {
+    let shown = |name| parse(name).presentation().show;
+    assert_eq!(shown("c4c281b3/scenarios/stormy-weather.toml"), [StagePart::Coordinator, StagePart::Faults]);
+    assert_eq!(shown("c4c281b3/own-scenarios/take-over.toml"), [StagePart::Durability, StagePart::Settings]);
 }
 
 #[test]

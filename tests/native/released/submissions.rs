@@ -1,7 +1,7 @@
 //! Frozen exercises, each with a submission that solved it.
 
 use replicarium::exercise::{ENGINE_VERSION, Exercise, Submission, assigned_seed, grade};
-use replicarium::sim::{ServerId, Time};
+use replicarium::sim::{ServerId, Span, Time};
 use replicarium::world::Command;
 
 use super::{
@@ -119,6 +119,30 @@ fn a_lesson_keeps_its_pauses_and_its_task() {
 fn a_lesson_keeps_its_table() {
     let lesson = Exercise::parse("a.toml", &text("869d3d05/exercises/one-copy.toml")).expect("it opens");
     assert!(lesson.lesson_plan().expect("it has a plan").details.shows_table);
+}
+
+#[test]
+fn lessons_keep_the_details_of_their_tables() {
+    for (id, expected) in [
+        ("rot-and-scrubbing", (true, false, false)),
+        ("what-an-ack-means", (false, true, false)),
+        ("primary-and-replicas", (false, false, true)),
+    ] {
+        let lesson = Exercise::parse("a.toml", &text(&format!("c4c281b3/exercises/{id}.toml"))).expect("it opens");
+        let details = lesson.lesson_plan().expect("it has a plan").details;
+        assert_eq!((details.shows_checksums, details.shows_disks, details.hides_routes), expected, "{id}");
+    }
+}
+
+#[test]
+fn a_task_keeps_the_titles_of_its_goals_and_the_pause_in_a_move() {
+    let lesson = Exercise::parse("a.toml", &text("c4c281b3/exercises/failover.toml")).expect("it opens");
+    let task = lesson.lesson_plan().expect("it has a plan").practice.expect("a task");
+    let titles: Vec<String> = task.start().goals.into_iter().map(|goal| goal.title).collect();
+    assert_eq!(titles, ["The freeze causes no failover", "Every call is answered"]);
+    let pause = task.actions[0].pause.as_ref().expect("a pause");
+    assert_eq!(pause.at, Span::from_millis(1_500));
+    assert_eq!(pause.commands, [Command::Kill { server: ServerId(1) }]);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The commands of the frozen links. The releases recorded the links from exactly these lists.
 
+pub mod c4c281b3;
 pub mod eab82651;
 pub mod f00cbcb;
 pub mod fa610d4f;
