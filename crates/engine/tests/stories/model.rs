@@ -250,6 +250,11 @@ impl FileModel {
         if is_newest && !world.description(self.group(world)).has_leader() && !self.has_siblings(world) {
             self.changes.retain(|change| change.operation != operation);
             self.changes.push(Change { ended: Some(world.now()), ..*late });
+            // A restore's write that is ordered this late also replaces what was acknowledged after it was sent.
+            if self.open_restores.contains(&operation) {
+                let acknowledged = self.changes.iter().filter(|change| change.acknowledged_as.is_some());
+                self.excused.extend(acknowledged.map(|change| change.operation));
+            }
         }
     }
 

@@ -52,7 +52,13 @@ impl Backups {
             (has_queue || is_unread(operation))
                 && history.frontier(file).iter().all(|write| write.write.operation < operation)
         };
-        let mut pending = writes.iter().filter(|(operation, _)| held.contains(operation) || may_be_queued(**operation));
+        // A request for a split file is ordered when a server reads it, so it replaces even the writes that began later.
+        let is_requested = |operation| {
+            cluster.description(group).splits_files()
+                && unread().any(|packet| matches!(packet, Packet::Client(_)) && carries(packet, file, operation))
+        };
+        let may_commit = |operation| held.contains(&operation) || may_be_queued(operation) || is_requested(operation);
+        let mut pending = writes.iter().filter(|(operation, _)| may_commit(**operation));
         let is_intact = |write: &LostWrite| lost.iter().all(|known| known.operation != write.operation);
         pending.any(|(_, write)| write.discarded(&self.journal).iter().any(is_intact))
     }
