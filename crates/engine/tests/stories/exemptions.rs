@@ -8,7 +8,7 @@ use replicarium_engine::world::ledger::Verdict;
 
 use crate::action::{Action, OnServer};
 use crate::model::FileModel;
-use crate::state::{Links, Process, ServerState};
+use crate::state::{Disk, Links, Process, ServerState};
 use crate::story::Story;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +20,7 @@ pub enum Exemption {
     QueuedInChain,
     LimitedChoiceOfZones,
     StaleRead,
+    LostOverlap,
     WriteInTransit,
     LateRestore,
     RewriteAfterLoss,
@@ -72,20 +73,41 @@ pub fn is_gray_outage(story: &Story, file: &FileModel) -> bool {
     Exemption::GrayFailure.applies_if(cause_outage(story, file, &gray_servers(story, file)))
 }
 
-/// Where the protocol allows a stale read, a faulty holder of the file must explain it. Once the holders are repaired,
-/// a read must be fresh, and the ledger must know that.
-pub fn is_stale_read(story: &Story, file: &FileModel) -> bool {
+/// Whether a read may miss an acknowledged write. A faulty holder of the file must always explain that.
+pub fn may_miss_writes(story: &Story, file: &FileModel) -> bool {
+    if file.may_read_stale(&story.world) {
+        Exemption::StaleRead.applies_if(holders_cause_stale_read(story, file))
+    } else {
+        Exemption::LostOverlap.applies_if(has_lost_overlap(story, file) && holders_cause_stale_read(story, file))
+    }
+}
+
+/// Whether a read is fresh once the file's faulty holders are repaired, and the ledger knows that.
+fn holders_cause_stale_read(story: &Story, file: &FileModel) -> bool {
     let mut holders = ServerState::all(story, file);
     holders.retain(|server| server.condition.is_faulty_holder());
-    let ends_with_repair = || {
-        let start =
-            |server: &ServerState| [OnServer::Restart, OnServer::Resume].map(|one| Action::Server(one, server.id));
-        let story = repaired(&with_accepted(story, holders.iter().flat_map(start)), &holders);
-        let file = story.file(file.name);
-        story.world.ledger_reason(file.id).0 != Verdict::Unavailable
-            && story.read(file).is_ok_and(|copy| file.is_fresh(&story.world, copy.as_ref()))
-    };
-    Exemption::StaleRead.applies_if(file.may_read_stale(&story.world) && !holders.is_empty() && ends_with_repair())
+    if holders.is_empty() {
+        return false;
+    }
+    let start = |server: &ServerState| [OnServer::Restart, OnServer::Resume].map(|one| Action::Server(one, server.id));
+    let story = repaired(&with_accepted(story, holders.iter().flat_map(start)), &holders);
+    let file = story.file(file.name);
+    story.world.ledger_reason(file.id).0 != Verdict::Unavailable
+        && story.read(file).is_ok_and(|copy| file.is_fresh(&story.world, copy.as_ref()))
+}
+
+/// A lost disk or a change of the ring can leave a whole read quorum without the write, although R + W > N. The ledger
+/// must then call the file unavailable. Shards get no such exemption.
+fn has_lost_overlap(story: &Story, file: &FileModel) -> bool {
+    let description = story.world.description(file.group(&story.world));
+    let replaces_replica =
+        |action: &Action| matches!(action, Action::Add | Action::Server(OnServer::Kill | OnServer::Remove, _));
+    let lacks_write = |server: &ServerState| server.condition.is_assigned && server.condition.disk != Disk::Current;
+    let lacking = ServerState::all(story, file).into_iter().filter(lacks_write).count();
+    description.shards_needed().is_none()
+        && description.quorums().is_some_and(|quorums| lacking >= quorums.read)
+        && story.actions.iter().any(replaces_replica)
+        && story.world.ledger_reason(file.id).0 == Verdict::Unavailable
 }
 
 /// Whether a faulty member holds a file up, and would have lost its role without the last change.

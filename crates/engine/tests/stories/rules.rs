@@ -89,14 +89,17 @@ pub fn check_value(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
     require(copy.as_ref().is_none_or(|copy| file.was_written(copy)), Violation::WrongValue)?;
     require(
         verdict != Verdict::Unavailable
-            || exemptions::is_stale_read(story, file)
+            || exemptions::may_miss_writes(story, file)
             || exemptions::has_endless_elections(story, file),
         Violation::FalseOutage,
     )?;
     if let Some(last) = file.acknowledged().filter(|last| lost.contains(&last.operation)) {
         return require(copy.as_ref().is_none_or(|copy| copy.write.operation != last.operation), Violation::FalseLoss);
     }
-    require(file.is_fresh(&story.world, copy.as_ref()) || exemptions::is_stale_read(story, file), Violation::WrongValue)
+    require(
+        file.is_fresh(&story.world, copy.as_ref()) || exemptions::may_miss_writes(story, file),
+        Violation::WrongValue,
+    )
 }
 
 /// Follows the product's advice for a file until there is none. Returns whether there was any.
