@@ -41,6 +41,17 @@ pub(crate) struct FaultyNetwork {
     pending_drops: Vec<Link>,
 }
 
+/// All that a command can change in the network.
+#[derive(Debug, PartialEq, Eq)]
+struct Faults {
+    cuts: Vec<Link>,
+    qualities: Vec<(Link, LinkQuality)>,
+    inherited_cuts: BTreeMap<Link, NodeId>,
+    partitioned: BTreeSet<NodeId>,
+    pending_drops: usize,
+    lost_messages: usize,
+}
+
 impl Deref for FaultyNetwork {
     type Target = Network<Box<Envelope>>;
 
@@ -88,6 +99,50 @@ impl FaultyNetwork {
 
     pub fn arrive(&mut self, message: MessageId) -> Option<Flight<Box<Envelope>>> {
         self.network.arrive(message)
+    }
+
+    /// Carries out a command. A debug build checks the module's invariants.
+    pub fn change(
+        &mut self,
+        command: impl FnOnce(&mut Self) -> Result<LinkChange, CommandError>,
+    ) -> Result<LinkChange, CommandError> {
+        let before = cfg!(debug_assertions).then(|| self.faults());
+        let result = command(self);
+        if let Some(before) = before {
+            self.assert_invariants(&before, result.as_ref().ok());
+        }
+        result
+    }
+
+    fn faults(&self) -> Faults {
+        Faults {
+            cuts: self.cuts().collect(),
+            qualities: self.qualities().collect(),
+            inherited_cuts: self.inherited_cuts.clone(),
+            partitioned: self.partitioned.clone(),
+            pending_drops: self.pending_drops.len(),
+            lost_messages: self.flights().filter(|flight| flight.lost.is_some()).count(),
+        }
+    }
+
+    fn assert_invariants(&self, before: &Faults, change: Option<&LinkChange>) {
+        let after = self.faults();
+        let Some(change) = change else {
+            debug_assert_eq!(*before, after, "a refused command changes nothing");
+            return;
+        };
+        debug_assert_eq!(
+            before.lost_messages + change.losses.len(),
+            after.lost_messages,
+            "each lost message is reported once"
+        );
+        debug_assert!(
+            before
+                .inherited_cuts
+                .iter()
+                .all(|((from, to), isolated)| self.partitioned.contains(isolated) || !self.is_cut(*from, *to)),
+            "an inherited cut ends with its isolation"
+        );
     }
 
     pub fn cut_link(&mut self, now: Time, first: NodeId, second: NodeId) -> Result<LinkChange, CommandError> {

@@ -212,6 +212,10 @@ impl Backups {
     }
 
     pub fn append(&mut self, change: AcknowledgedChange, crdt_updates: &[Arc<dyn CrdtUpdate>], losses: usize) {
+        debug_assert!(
+            self.restore.as_ref().is_none_or(|restore| restore.allows(change.entry.file, change.entry.operation)),
+            "only the restore changes its files"
+        );
         // A restore starts afresh, because the cluster may have lost some of the earlier updates.
         let reading = if change.entry.is_from_client() { Reading::Changes } else { Reading::Whole };
         self.journal.merge(change.entry.file, crdt_updates, reading);

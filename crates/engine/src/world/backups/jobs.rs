@@ -27,6 +27,7 @@ impl Backups {
         let mut events = Vec::new();
         let backup = &self.all[index];
         let skipped: Vec<FileId> = backup.skipped_files().collect();
+        let end_before = backup.end();
         let result = match job {
             _ if backup.is_broken => Err(BackupFailure::Broken),
             _ if !backup.settings.place.is_up(assessor.cluster) => Err(BackupFailure::Unavailable),
@@ -37,6 +38,7 @@ impl Backups {
             }
         };
         let backup = &mut self.all[index];
+        backup.assert_invariants(&self.journal, end_before);
         let had_failed = core::mem::replace(&mut backup.has_failed_job, result.is_err());
         if let Err(reason) = result
             && (job == Job::Snapshot || !had_failed)
@@ -242,6 +244,7 @@ impl Backups {
 
     /// A job stores everything up to `present`, except the missing files.
     pub(super) fn skip(&mut self, index: usize, missing: Vec<FileId>, present: Point) {
+        debug_assert!(!self.is_restoring(), "no job runs during a restore");
         let backup = &mut self.all[index];
         for file in backup.skipped_files().filter(|file| missing.binary_search(file).is_err()).collect::<Vec<_>>() {
             backup.close_gap(file, present);

@@ -157,6 +157,7 @@ impl Journal {
     }
 
     fn push(&mut self, entry: Entry, heads: &[Revision], acknowledged: &[Revision]) {
+        debug_assert!(self.entries.last().is_none_or(|last| last.at <= entry.at), "the journal is ordered by time");
         let file = entry.file;
         let earlier = self.file_value(file, self.len()).into_iter().flat_map(FileValue::heads);
         let earlier = earlier.filter(|head| head.revision != entry.revision);

@@ -44,6 +44,11 @@ impl Restore {
         self.file.is_none_or(|only| only == file) && self.skipped.get(&file) != Some(&None)
     }
 
+    /// Whether an operation may change a file. Earlier writes end before the restore begins to write.
+    pub fn allows(&self, file: FileId, operation: OperationId) -> bool {
+        !self.covers(file) || self.queue.is_none() || self.in_flight.contains(&operation)
+    }
+
     /// The index of the sibling that is being written, or is next.
     pub fn sibling(&self, file: FileId) -> usize {
         self.siblings_written.get(&file).copied().unwrap_or(0)

@@ -105,6 +105,7 @@ impl Backups {
         let skipped = outdated.iter().map(|file| cluster.file_name(*file).to_owned()).collect();
         let mut recovery = Recovery { backup, file, started: now.since(start), point, skipped, ..Recovery::default() };
         recovery.count_losses(&self.journal, &restore);
+        debug_assert!(self.restore.is_none(), "at most one restore runs");
         self.recoveries.push(recovery);
         self.restore = Some(restore);
         Ok(RestoreStart { started, read_at })
@@ -255,6 +256,7 @@ impl Backups {
 
     pub fn close_restore(&mut self, at: Time, failure: Option<RestoreFailure>) -> Option<EventKind> {
         let restore = self.restore.take()?;
+        debug_assert!(restore.in_flight.is_empty(), "each write of a restore has ended, so that none is forgotten");
         let recovery = self.recoveries.last_mut()?;
         recovery.count_losses(&self.journal, &restore);
         recovery.failure = failure;

@@ -64,6 +64,22 @@ impl Backup {
         self.segments.push_back(Segment { snapshot, end: snapshot });
     }
 
+    /// The latest state that it has.
+    pub fn end(&self) -> Option<Point> {
+        self.segments.back().map(|last| last.end)
+    }
+
+    /// Checks the result of a job, before which the backup ended at `before`.
+    pub fn assert_invariants(&self, journal: &Journal, before: Option<Point>) {
+        let Some(&Segment { snapshot, end }) = self.segments.back() else { return };
+        debug_assert!(
+            snapshot.length <= end.length && end.length <= journal.len() && before <= Some(end),
+            "a backup is a prefix of the journal, and a job never shortens it"
+        );
+        let is_kept = |file: &FileId| self.last_copied(*file, end) == before.and_then(|at| self.last_copied(*file, at));
+        debug_assert!(self.missing.iter().all(is_kept), "a backup keeps its last copy of a file that it can't copy");
+    }
+
     /// The earliest state of a segment. A delayed replica can't undo what it has applied.
     pub fn base(&self, segment: Segment, journal: &Journal, now: Time) -> Point {
         let applied = |delay| journal.point_at(now - delay).clamp(segment.snapshot, segment.end);

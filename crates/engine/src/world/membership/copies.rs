@@ -52,6 +52,16 @@ pub(crate) struct FirstAssignment {
 }
 
 impl Planner<'_> {
+    /// Checks an assignment that is about to be published.
+    pub fn assert_assignment(&self, group: GroupId, copies: CopyCount, servers: &[ServerId]) {
+        debug_assert_eq!(
+            copies,
+            at_least(copies, self.cluster.fewest_members(group)),
+            "a file wants at least the copies that a write needs"
+        );
+        debug_assert!(servers.iter().all(|server| self.is_staying(*server)), "a leaving server gets no copy");
+    }
+
     /// The servers of a new file, which needs `fewest` of them for a write.
     pub fn first_assignment(&self, name: &str, first: FirstCopies, fewest: usize) -> FirstAssignment {
         let copies = at_least(Placement::Adjustable(first).copies(), fewest);
@@ -198,6 +208,10 @@ impl Planner<'_> {
 
     /// The change, if any, that adapts a file to the present servers and policy. It is counted in the loads.
     pub fn reassignment(&self, file: FileId, leaving: Option<ServerId>, loads: &mut Loads) -> Option<Assignment> {
+        debug_assert!(
+            self.membership.wanted_copies(file).is_some(),
+            "an adjustable file has a wanted number of copies"
+        );
         let current = self.assignment(file)?;
         loads.remove(&current.servers);
         let mut candidates = self.candidates(Some(current.file), loads);

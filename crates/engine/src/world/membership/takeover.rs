@@ -31,6 +31,11 @@ impl Planner<'_> {
         membership.in_sync.iter().all(is_gone) || (may_move && !is_served)
     }
 
+    /// Whether the disks have nothing of a file that a new start would discard.
+    pub fn has_nothing_to_lose(&self, file: FileId, group: GroupId) -> bool {
+        self.cluster.is_destroyed(group) || self.has_lost_its_server(file, group)
+    }
+
     /// The usable server that loses the least as the group's leader.
     pub fn successor(&self, file: FileId, group: GroupId) -> Option<ServerId> {
         let cluster = self.cluster;

@@ -215,6 +215,7 @@ impl Requests {
 
     pub fn set_failure(&mut self, operation: OperationId, failure: Statement) {
         if let Some(operation) = self.operations.get_mut(operation) {
+            debug_assert!(operation.ended.is_none(), "an operation keeps the reason with which it ended");
             operation.failure = Some(Arc::new(failure));
         }
     }

@@ -188,6 +188,10 @@ impl OperationRecords {
     }
 
     pub fn begin(&mut self, id: OperationId, operation: Operation) {
+        debug_assert!(
+            self.all.last_key_value().is_none_or(|(last, earlier)| *last < id && earlier.started <= operation.started),
+            "operations are numbered in the order in which they begin"
+        );
         self.all.insert(id, Box::new(operation));
     }
 
@@ -195,6 +199,12 @@ impl OperationRecords {
     /// and start event, if it is known.
     pub fn end(&mut self, id: OperationId, now: Time, outcome: Outcome) -> Option<(OperationKind, FileId, EventId)> {
         let found = self.all.get_mut(&id)?;
+        debug_assert!(found.ended.is_none(), "an operation ends at most once");
+        debug_assert_eq!(
+            found.failure.is_some(),
+            matches!(outcome, Outcome::Refused(_) | Outcome::Unknown),
+            "an operation ends with a reason exactly if it fails"
+        );
         found.ended = Some((now, outcome));
         let ended = (found.kind, found.file, found.started_event);
         self.ended.push_back(id);

@@ -174,7 +174,7 @@ impl World {
         &mut self,
         change: impl FnOnce(&mut FaultyNetwork) -> Result<LinkChange, CommandError>,
     ) -> Result<(), CommandError> {
-        let LinkChange { event, losses } = change(&mut self.cluster.network)?;
+        let LinkChange { event, losses } = self.cluster.network.change(change)?;
         self.emit_as_cause(event);
         self.emit_all(losses);
         Ok(())

@@ -74,6 +74,7 @@ impl World {
 
     /// Removes a server that no group needs any more.
     pub(super) fn decommission(&mut self, server: ServerId) {
+        debug_assert!(!self.assessor().has_last_copy(server), "a server is removed only when no file needs it");
         self.membership.on_removed(server);
         if !self.cluster.servers.remove(server) {
             return;
@@ -95,6 +96,7 @@ impl World {
         spec.placement = GroupPlacement::Adjustable(servers.clone());
         let group = self.add_group(&spec);
         let file = self.cluster.catalogue.add_file(name, placement, group);
+        self.planner().assert_assignment(group, copies, &servers);
         self.membership.on_assigned(file, copies);
         // A kill before the first adjustable file has planned no replacement.
         if self.cluster.catalogue.adjustable_files().len() == 1 {
@@ -146,6 +148,7 @@ impl World {
 
     pub(super) fn assign(&mut self, Assignment { file, group, copies, servers }: Assignment) {
         let Some(protocol) = self.cluster.catalogue.protocol(group) else { return };
+        self.planner().assert_assignment(group, copies, &servers);
         let spec = GroupSpec { placement: GroupPlacement::Adjustable(servers.clone()), protocol };
         self.membership.on_assigned(file, copies);
         self.cluster.catalogue.set_spec(group, spec.clone());

@@ -108,6 +108,10 @@ impl World {
     }
 
     pub(super) fn recreate(&mut self, file: FileId, group: GroupId, server: ServerId) {
+        debug_assert!(
+            self.backups.is_being_restored(file) || self.planner().has_nothing_to_lose(file, group),
+            "a takeover that may lose writes needs an operator's command"
+        );
         if self.cluster.fixed_servers(group).is_some() {
             let spec = self.cluster.settings.group_of_file(self.cluster.file_name(file), Placement::OneServer(server));
             let group = self.cluster.catalogue.group_of_files(&spec).unwrap_or_else(|| self.add_group(&spec));
