@@ -3,10 +3,11 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::project;
 use crate::setup::toolchain::{LINKED, TARGET};
+use crate::system::cargo_messages::{self, Artifact};
 use crate::system::process::{command, find, output, quietly};
 use crate::system::{apt, files};
 
@@ -25,11 +26,11 @@ const TARGETS: &str = "/usr/lib/rustlib";
 pub fn install() -> Result<()> {
     find("rustup").context("there is no rustup")?;
     install_packages()?;
-    let built = build()?;
-    let toolchain = assemble(&built.join("target").join(TARGET).join("release").join("deps"))?;
+    let folder = create_empty_crate()?;
+    let toolchain = assemble(&build(&folder)?)?;
     quietly(command("rustup").args(["toolchain", "link", LINKED]).arg(toolchain), None)?;
     // The library is installed, so its build folder is no longer needed.
-    let _ = fs::remove_dir_all(&built);
+    let _ = fs::remove_dir_all(&folder);
     Ok(())
 }
 
@@ -44,10 +45,10 @@ fn install_packages() -> Result<()> {
     apt::install(&["rustc-web", "cargo-web", "rust-web-src", "rust-web-llvm", &lld])
 }
 
-/// Builds the standard library by building an empty crate with it, and returns that crate's folder.
+/// Returns the folder of a crate whose only dependency is the standard library.
 ///
 /// The folder is kept until the installation is complete, so that an interrupted build can resume.
-fn build() -> Result<PathBuf> {
+fn create_empty_crate() -> Result<PathBuf> {
     let version = output(command(RUSTC).arg("--version")).context("the system's rustc can't be started")?;
     let number = version.split_whitespace().nth(1).unwrap_or("unknown");
     let folder = project::cache().join(format!("wasm-std-{number}"));
@@ -58,31 +59,33 @@ fn build() -> Result<PathBuf> {
         "[package]\nname = \"empty\"\nversion = \"0.0.0\"\nedition = \"2021\"\n\n[workspace]\n",
     )?;
     files::write(&source.join("lib.rs"), "")?;
+    Ok(folder)
+}
+
+/// Builds the standard library for the crate in `folder`, and returns its files.
+fn build(folder: &Path) -> Result<Vec<PathBuf>> {
     let mut cargo = command(CARGO);
     cargo
-        .current_dir(&folder)
+        .current_dir(folder)
         .env_remove("CARGO_TARGET_DIR")
         .env("RUSTC", RUSTC)
         .env("RUSTC_BOOTSTRAP", "1")
         // Link-time optimization of the page finds no bitcode in the standard library otherwise.
         .env("RUSTFLAGS", "-Cembed-bitcode=yes")
         .args(["build", "--release", "--target", TARGET, "-Zbuild-std=std,panic_abort,panic_unwind,test"]);
-    quietly(&mut cargo, None)?;
-    Ok(folder)
+    let libraries = libraries(cargo_messages::compile(&mut cargo)?);
+    ensure!(!libraries.is_empty(), "the build of the standard library made no libraries");
+    Ok(libraries)
 }
 
 /// Makes a toolchain's folder from the built libraries and from links to the system's Rust, and returns it.
-fn assemble(built: &Path) -> Result<PathBuf> {
-    let libraries = libraries(built)?;
-    if libraries.is_empty() {
-        bail!("the build of the standard library left no libraries in {}", built.display());
-    }
+fn assemble(libraries: &[PathBuf]) -> Result<PathBuf> {
     let toolchain = project::cache().join("toolchain");
     files::empty(&toolchain)?;
     let targets = toolchain.join("lib/rustlib");
     for library in libraries {
         let name = library.file_name().context("a library has no name")?;
-        files::copy(&library, &targets.join(TARGET).join("lib").join(name))?;
+        files::copy(library, &targets.join(TARGET).join("lib").join(name))?;
     }
     for entry in fs::read_dir(TARGETS).with_context(|| format!("{TARGETS} can't be read"))? {
         let path = entry?.path();
@@ -103,12 +106,13 @@ fn assemble(built: &Path) -> Result<PathBuf> {
     Ok(toolchain)
 }
 
-fn libraries(built: &Path) -> Result<Vec<PathBuf>> {
-    let entries = fs::read_dir(built).with_context(|| format!("{} can't be read", built.display()))?;
-    Ok(entries
-        .flatten()
-        .map(|entry| entry.path())
+/// The libraries for Wasm. Those that build scripts use are for this machine, and are in another folder.
+fn libraries(artifacts: Vec<Artifact>) -> Vec<PathBuf> {
+    artifacts
+        .into_iter()
+        .filter(|artifact| artifact.name != "empty")
+        .flat_map(|artifact| artifact.filenames)
+        .filter(|path| path.iter().any(|part| part == TARGET))
         .filter(|path| path.extension().is_some_and(|extension| extension == "rlib" || extension == "rmeta"))
-        .filter(|path| !path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("libempty-")))
-        .collect())
+        .collect()
 }

@@ -1,6 +1,7 @@
 //! The machine's processes, files, packages and terminal.
 
 pub mod apt;
+pub mod cargo_messages;
 pub mod checkout;
 pub mod files;
 pub mod headings;

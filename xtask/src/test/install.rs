@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::project::Project;
 use crate::system::process::{command, output, run};
-use crate::system::{checkout, files};
+use crate::system::{cargo_messages, checkout, files};
 use crate::tally::Tally;
 
 /// Files that get into a package through a symbolic link.
@@ -37,7 +37,6 @@ pub fn test(project: &Project, packages: Packages) -> Result<Tally> {
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
     let folder = temporary.path();
     let mut tally = Tally::default();
-    // The install comes first, because it checks what has been compiled in the folder.
     for (name, result) in
         [("cargo install", install(project, folder)), ("cargo package", package(project, folder, packages))]
     {
@@ -93,15 +92,10 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
     for name in checkout::files(project.root())? {
         files::copy(&project.root().join(&name), &copy.join(&name))?;
     }
-    run(cargo(folder)
-        .current_dir(copy)
-        .args(INSTALL.split(' '))
-        .args(["--profile", "unoptimized", "--root"])
-        .arg(folder))?;
-
-    let compiled = fs::read_dir(folder.join("target/unoptimized/deps"))?.flatten();
-    let compiled: Vec<_> = compiled.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
-    let has = |name: &str| compiled.iter().any(|file| file.contains(name));
+    let mut cargo = cargo(folder);
+    cargo.current_dir(copy).args(INSTALL.split(' ')).args(["--profile", "unoptimized", "--root"]).arg(folder);
+    let compiled = cargo_messages::compile(&mut cargo)?;
+    let has = |name: &str| compiled.iter().any(|artifact| artifact.name == name);
     ensure!(has("replicarium_engine") && !has("replicarium_lab") && !has("yew"), "it compiled the page");
 
     let bin = folder.join("bin");
