@@ -2,16 +2,12 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 
 use crate::project;
 use crate::setup::step::Installer;
 use crate::system::process::{command, find, quietly};
-
-/// How long the download may take.
-const LIMIT: Duration = Duration::from_secs(180);
 
 /// The way to install this version of a package; `None` without micromamba.
 pub fn installer(package: &str, version: &str) -> Option<Installer> {
@@ -28,5 +24,6 @@ pub fn install(environment: &Path, wanted: &[&str]) -> Result<()> {
     fs::create_dir_all(&root).with_context(|| format!("{} can't be created", root.display()))?;
     let mut micromamba = command("micromamba");
     micromamba.args([task, "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]).args(wanted);
-    quietly(micromamba.arg("--root-prefix").arg(root).arg("--prefix").arg(environment), Some(LIMIT))
+    // micromamba gives up a stalled download by itself, so a slow one needs no time limit.
+    quietly(micromamba.arg("--root-prefix").arg(root).arg("--prefix").arg(environment), None)
 }

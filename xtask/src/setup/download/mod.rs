@@ -9,12 +9,15 @@ mod transfer;
 
 use std::env;
 use std::fmt::Write as _;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 use sha2::{Digest as _, Sha256};
 
 pub use crate::setup::download::transfer::fetch_text;
+use crate::setup::staging;
+use crate::system::files;
 
 /// Where the tools are downloaded from.
 pub enum Source {
@@ -58,15 +61,40 @@ pub enum Checksum {
 
 impl Download {
     /// Unpacks it into an empty folder. Returns the archive's top folder, or else `folder`.
+    ///
+    /// An interrupted download stays in a file beside `folder`, from which the next call resumes.
     pub fn unpack(&self, folder: &Path) -> Result<PathBuf> {
-        let address = &self.address;
         let expected = self.expected_checksum()?;
-        let bytes = transfer::fetch(address)?;
+        let partial = staging::with_suffix(folder, ".download");
+        let was_interrupted = fs::metadata(&partial).is_ok_and(|file| file.len() > 0);
+        let unpack = |bytes: Vec<u8>| self.verify_and_unpack(&bytes, expected.as_deref(), folder);
+        match unpack(self.fetch(&partial)?) {
+            // The bytes of the earlier run may be damaged, or belong to another version.
+            Err(_) if was_interrupted => unpack(self.fetch(&partial)?),
+            result => result,
+        }
+    }
+
+    /// Completes the file `partial`, and then removes it.
+    fn fetch(&self, partial: &Path) -> Result<Vec<u8>> {
+        let parent = partial.parent().map_or(Ok(()), fs::create_dir_all);
+        let file =
+            parent.and_then(|()| File::options().read(true).write(true).create(true).truncate(false).open(partial));
+        let mut file = file.with_context(|| format!("{} can't be written", partial.display()))?;
+        let bytes = transfer::fetch(&self.address, &mut file)?;
+        drop(file);
+        fs::remove_file(partial).with_context(|| format!("{} can't be removed", partial.display()))?;
+        Ok(bytes)
+    }
+
+    fn verify_and_unpack(&self, bytes: &[u8], expected: Option<&str>, folder: &Path) -> Result<PathBuf> {
+        let address = &self.address;
         if let Some(expected) = expected {
-            let found = sha256(&bytes);
+            let found = sha256(bytes);
             ensure!(found == expected, "{address} is not used, because its SHA-256 is {found} and not {expected}");
         }
-        archive::unpack(address, &bytes, folder).with_context(|| format!("{address} can't be unpacked"))
+        files::empty(folder)?;
+        archive::unpack(address, bytes, folder).with_context(|| format!("{address} can't be unpacked"))
     }
 
     fn expected_checksum(&self) -> Result<Option<String>> {
