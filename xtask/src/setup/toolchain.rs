@@ -48,7 +48,7 @@ impl Toolchain {
     /// Makes a command build with this toolchain.
     pub fn choose_for(self, command: &mut Command, project: &Project) {
         if self == Self::Linked {
-            command.env("RUSTUP_TOOLCHAIN", LINKED);
+            command.env("RUSTUP_TOOLCHAIN", LINKED).env_remove("RUSTC").env_remove("RUSTDOC");
             // Two toolchains in one target folder would invalidate each other's builds on every switch.
             command.env("CARGO_TARGET_DIR", self.target(project));
         }
@@ -64,8 +64,18 @@ impl Toolchain {
 
     /// Whether its standard library's source is installed.
     pub fn has_std_source(self) -> bool {
-        let sysroot = self.rustc().and_then(|mut rustc| output(rustc.args(["--print", "sysroot"])));
-        sysroot.is_some_and(|root| Path::new(&root).join("lib/rustlib/src/rust/library/std/Cargo.toml").is_file())
+        self.sysroot()
+            .is_some_and(|root| Path::new(&root).join("lib/rustlib/src/rust/library/std/Cargo.toml").is_file())
+    }
+
+    /// Whether it is rustup's active toolchain, and not a Rust from elsewhere, such as conda's or the system's.
+    pub fn is_from_rustup(self) -> bool {
+        let rustc = output(command("rustup").args(["which", "rustc"]));
+        rustc.and_then(|rustc| sysroot(command(rustc))).is_some_and(|root| Some(root) == self.sysroot())
+    }
+
+    fn sysroot(self) -> Option<String> {
+        sysroot(self.rustc()?)
     }
 
     /// Compiles and links a tiny crate. That detects a missing, stale or partial standard library, and a missing
@@ -94,13 +104,17 @@ impl Toolchain {
     }
 
     fn rustc(self) -> Option<Command> {
-        find("rustc")?;
-        let mut rustc = command("rustc");
+        let chosen = env::var_os("RUSTC").filter(|_| self == Self::Default);
+        let mut rustc = command(find(chosen.unwrap_or_else(|| "rustc".into()))?);
         if self == Self::Linked {
             rustc.env("RUSTUP_TOOLCHAIN", LINKED);
         }
         Some(rustc)
     }
+}
+
+fn sysroot(mut rustc: Command) -> Option<String> {
+    output(rustc.args(["--print", "sysroot"]))
 }
 
 fn is_linked() -> bool {

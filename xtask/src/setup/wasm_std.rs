@@ -24,7 +24,6 @@ const TARGETS: &str = "/usr/lib/rustlib";
 ///
 /// The library goes into the project's cache, so no folder of the system is changed.
 pub fn install() -> Result<()> {
-    find("rustup").context("there is no rustup")?;
     install_packages()?;
     let folder = create_empty_crate()?;
     let toolchain = assemble(&build(&folder)?)?;

@@ -1,16 +1,17 @@
 //! Step: a Rust toolchain that builds for Wasm.
 
+use std::env;
 use std::time::Duration;
 
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
 
 use crate::setup::step::{Installer, Step};
 use crate::setup::toolchain::{TARGET, Toolchain};
-use crate::setup::wasm_std;
-use crate::system::process::{command, find, quietly};
+use crate::setup::{download, wasm_std};
+use crate::system::process::{command, quietly};
 
-/// The time limit for rustup, which takes seconds if it can reach its server.
-const RUSTUP_LIMIT: Duration = Duration::from_secs(120);
+/// The time limit for rustup if its server doesn't answer curl. By itself, rustup would wait for many minutes.
+const UNREACHABLE_LIMIT: Duration = Duration::from_secs(120);
 
 /// The standard library for Wasm, in a toolchain that can use it.
 pub struct WasmTarget;
@@ -29,17 +30,38 @@ impl Step for WasmTarget {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        vec![Installer::new("rustup", add_by_rustup), Installer::new("the system's Rust packages", wasm_std::install)]
+        // Both ways serve only rustup's toolchains.
+        if !Toolchain::Default.is_from_rustup() {
+            return Vec::new();
+        }
+        vec![Installer::new("rustup", add_by_rustup), Installer::new("the system's Rust packages", build_from_packages)]
     }
 
     fn manual_instructions(&self) -> String {
-        format!("run `rustup target add {TARGET}` where rustup's server can be reached")
+        if Toolchain::Default.is_from_rustup() {
+            format!("run `rustup target add {TARGET}` where rustup's server can be reached")
+        } else {
+            format!(
+                "your Rust is not from rustup, so install the target with the same package manager \
+                 (`rust-std-{TARGET}` on conda-forge), or use the Rust from https://rustup.rs"
+            )
+        }
     }
 }
 
+/// rustup resumes an interrupted download, and gives up a stalled one.
 fn add_by_rustup() -> Result<()> {
-    if find("rustup").is_none() {
-        bail!("there is no rustup");
-    }
-    quietly(command("rustup").args(["target", "add", TARGET]), Some(RUSTUP_LIMIT))
+    let limit = (!rustup_server_answers()).then_some(UNREACHABLE_LIMIT);
+    quietly(command("rustup").args(["target", "add", TARGET]), limit)
+}
+
+fn build_from_packages() -> Result<()> {
+    ensure!(!rustup_server_answers(), "no second Rust is installed, because rustup's server can be reached");
+    wasm_std::install()
+}
+
+fn rustup_server_answers() -> bool {
+    let server = env::var("RUSTUP_DIST_SERVER").ok().filter(|server| !server.is_empty());
+    let server = server.as_deref().unwrap_or("https://static.rust-lang.org");
+    download::fetch_text(&format!("{server}/dist/channel-rust-stable.toml.sha256")).is_ok()
 }

@@ -225,17 +225,18 @@ fn last_shown(line: &str) -> &str {
 
 /// The search path for programs: the tools in the project's cache, and then the user's own.
 fn search_path() -> Vec<PathBuf> {
-    let own = [
-        Some(project::tools()),
-        Some(project::node_programs(&project::node())),
-        Some(project::conda_environment().join("bin")),
-        Some(project::npm_prefix().join("node_modules").join(".bin")),
-        project::cargo_home().map(|home| home.join("bin")),
+    let cached = [
+        project::tools(),
+        project::node_programs(&project::node()),
+        project::conda_environment().join("bin"),
+        project::npm_prefix().join("node_modules").join(".bin"),
     ];
-    let own = own.into_iter().flatten().filter(|folder| folder.is_dir());
+    let cached = cached.into_iter().filter(|folder| folder.is_dir());
     let path = env::var_os("PATH").unwrap_or_default();
+    // This comes last, because rustup's cargo and rustc in it must not hide another Rust that the user has chosen.
+    let installed_by_cargo = project::cargo_home().map(|home| home.join("bin"));
     let mut folders = Vec::new();
-    for folder in own.chain(env::split_paths(&path)) {
+    for folder in cached.chain(env::split_paths(&path)).chain(installed_by_cargo) {
         if !folders.contains(&folder) {
             folders.push(folder);
         }
@@ -244,7 +245,7 @@ fn search_path() -> Vec<PathBuf> {
 }
 
 fn is_set_by_cargo(name: &str) -> bool {
-    matches!(name, "CARGO" | "RUSTC" | "RUSTDOC" | "CARGO_BIN_NAME" | "CARGO_CRATE_NAME" | "CARGO_PRIMARY_PACKAGE")
+    matches!(name, "CARGO" | "CARGO_BIN_NAME" | "CARGO_CRATE_NAME" | "CARGO_PRIMARY_PACKAGE")
         || name.starts_with("CARGO_MANIFEST_")
         || name.starts_with("CARGO_PKG_")
 }
@@ -269,6 +270,7 @@ mod tests {
         assert!(is_set_by_cargo("CARGO"));
         assert!(is_set_by_cargo("CARGO_PKG_NAME"));
         assert!(!is_set_by_cargo("CARGO_HOME"));
+        assert!(!is_set_by_cargo("RUSTC"));
         assert!(!is_set_by_cargo("RUSTUP_TOOLCHAIN"));
     }
 
