@@ -1,46 +1,49 @@
 //! Step: wasm-opt, which makes the Wasm smaller.
 
-use anyhow::{Context as _, Result, bail};
+use std::env;
+use std::path::Path;
 
-use crate::setup::conda;
+use anyhow::{Context as _, Result, bail, ensure};
+
+use crate::setup::download::{Checksum, Download, Source};
 use crate::setup::step::{Installer, Step};
+use crate::setup::{conda, release, staging};
 use crate::system::node;
-use crate::system::process::{command, find, output};
+use crate::system::process::{binaryen_folder, command, find, output};
 
-/// Older versions reject the output of a current rustc.
-const OLDEST: u32 = 116;
+/// The budgets in `build/sizes.rs` were measured with this version of Binaryen.
+const VERSION: &str = "121";
 
-/// The version of the npm package that is installed.
-const NPM_VERSION: &str = "132";
-
-/// The version from conda-forge. It is native, and so takes half the time of the one from npm for the same result.
-const CONDA_VERSION: &str = "121";
+const PROGRAM: &str = "wasm-opt";
 
 /// Binaryen's optimizer.
 pub struct WasmOpt;
 
 impl Step for WasmOpt {
     fn name(&self) -> String {
-        "wasm-opt".into()
+        format!("{PROGRAM} {VERSION}")
     }
 
     fn usual_duration(&self) -> &'static str {
-        "10 s"
+        "30 s"
     }
 
     fn detect(&self) -> Result<String> {
-        let path = find("wasm-opt").context("wasm-opt is not installed")?;
-        let version_output = output(command("wasm-opt").arg("--version")).context("wasm-opt does not start")?;
-        if version(&version_output).is_none_or(|version| version < OLDEST) {
-            bail!("wasm-opt is older than {OLDEST}: {version_output}");
-        }
-        Ok(format!("{version_output}, {}", path.display()))
+        let path = find(PROGRAM).context("wasm-opt is not installed")?;
+        check_version(&path)?;
+        Ok(path.display().to_string())
     }
 
     fn installers(&self) -> Vec<Installer> {
-        // The page does not need it, so nothing is installed system-wide for it.
-        let by_npm = || node::install("binaryen", NPM_VERSION);
-        conda::installer("binaryen", CONDA_VERSION).into_iter().chain([Installer::new("npm", by_npm)]).collect()
+        let by_download = || {
+            let download = download(env::consts::OS, env::consts::ARCH, &Source::from_environment())?;
+            install_into(&download, &binaryen_folder())
+        };
+        let mut installers = vec![Installer::new("downloading it", by_download)];
+        installers.extend(conda::installer("binaryen", VERSION));
+        // This build is not native, and takes twice as long for the same result.
+        installers.push(Installer::new("npm", || node::install("binaryen", &format!("{VERSION}.0.0"))));
+        installers
     }
 
     fn without(&self) -> Option<&'static str> {
@@ -48,13 +51,43 @@ impl Step for WasmOpt {
     }
 
     fn manual_instructions(&self) -> String {
-        format!("install Node with npm, or put a wasm-opt (binaryen) of at least version {OLDEST} on the path")
+        format!("install Node with npm, or put the wasm-opt of Binaryen {VERSION} on the path")
     }
 }
 
+fn download(system: &str, processor: &str, source: &Source) -> Result<Download> {
+    let platform = match (system, processor) {
+        ("linux", "x86_64") => "x86_64-linux",
+        ("linux", "aarch64") => "aarch64-linux",
+        ("macos", "x86_64") => "x86_64-macos",
+        ("macos", "aarch64") => "arm64-macos",
+        ("windows", "x86_64" | "aarch64") => "x86_64-windows",
+        _ => bail!("Binaryen has no build for {system} on {processor}"),
+    };
+    let file = format!("version_{VERSION}/binaryen-version_{VERSION}-{platform}.tar.gz");
+    let address = source.address(&format!("github.com/WebAssembly/binaryen/releases/download/{file}"));
+    Ok(Download { address, checksum: Checksum::Published(".sha256") })
+}
+
+/// The whole release is kept, because on macOS the program loads a library from `../lib`.
+fn install_into(download: &Download, folder: &Path) -> Result<()> {
+    let check = |folder: &Path| {
+        let program = folder.join("bin").join(PROGRAM);
+        release::check_starts(&program)?;
+        check_version(&program)
+    };
+    staging::install(folder, |scratch| download.unpack(scratch), check)
+}
+
+fn check_version(program: &Path) -> Result<()> {
+    let found = output(command(program).arg("--version")).context("wasm-opt does not start")?;
+    ensure!(version(&found) == Some(VERSION), "{} is not version {VERSION}: {found}", program.display());
+    Ok(())
+}
+
 /// The number in `wasm-opt version 132 (version_132)`.
-fn version(version_output: &str) -> Option<u32> {
-    version_output.split_whitespace().skip_while(|word| *word != "version").nth(1)?.parse().ok()
+fn version(version_output: &str) -> Option<&str> {
+    version_output.split_whitespace().skip_while(|word| *word != "version").nth(1)
 }
 
 #[cfg(test)]
@@ -63,8 +96,31 @@ mod tests {
 
     #[test]
     fn the_version_is_parsed_from_wasm_opts_output() {
-        assert_eq!(version("wasm-opt version 132 (version_132)"), Some(132));
-        assert_eq!(version("wasm-opt version 108"), Some(108));
+        assert_eq!(version("wasm-opt version 132 (version_132)"), Some("132"));
+        assert_eq!(version("wasm-opt version 108"), Some("108"));
         assert_eq!(version("wasm-opt"), None);
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn only_the_pinned_version_is_installed_and_it_keeps_its_library() {
+        use crate::setup::download::sha256;
+        use crate::setup::download::test_server::TestServer;
+
+        let server = TestServer::start();
+        let cache = tempfile::tempdir().unwrap();
+        let folder = cache.path().join("binaryen");
+        let install = |version: &str| {
+            let name = format!("binaryen-version_{VERSION}-arm64-macos.tar.gz");
+            let path = format!("github.com/WebAssembly/binaryen/releases/download/version_{VERSION}/{name}");
+            let entries =
+                ["bin/wasm-opt", "lib/libbinaryen.dylib"].map(|file| format!("binaryen-version_{VERSION}/{file}"));
+            let bytes = server.put_archive(&path, &entries, &format!("#!/bin/sh\necho wasm-opt version {version}\n"));
+            server.put(&format!("{path}.sha256"), format!("{}  {name}\n", sha256(&bytes)));
+            install_into(&download("macos", "aarch64", &server.source())?, &folder)
+        };
+        assert!(install("999").unwrap_err().to_string().contains("is not version"));
+        install(VERSION).unwrap();
+        assert!(folder.join("lib/libbinaryen.dylib").is_file());
     }
 }

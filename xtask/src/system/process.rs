@@ -223,10 +223,16 @@ fn last_shown(line: &str) -> &str {
     line.rsplit('\r').next().unwrap_or(line)
 }
 
+/// The release of Binaryen in the cache. Its programs are in `bin`.
+pub fn binaryen_folder() -> PathBuf {
+    project::cache().join("binaryen")
+}
+
 /// The search path for programs: the tools in the project's cache, and then the user's own.
 fn search_path() -> Vec<PathBuf> {
     let cached = [
         project::tools(),
+        binaryen_folder().join("bin"),
         project::node_programs(&project::node()),
         project::conda_environment().join("bin"),
         project::npm_prefix().join("node_modules").join(".bin"),
