@@ -11,6 +11,9 @@ use crate::system::{apt, node};
 
 const PACKAGES: [(&str, &str); 2] = [("puppeteer-core", "24"), ("pngjs", "7")];
 
+/// The names of the package with WebKit's driver. Ubuntu 26.04 has the second.
+const WEBKIT_DRIVER_PACKAGES: [&str; 2] = ["webkit2gtk-driver", "webkitgtk-webdriver"];
+
 /// The programs that run WebKit.
 pub struct WebKitPrograms {
     /// The `WebKitWebDriver` executable.
@@ -112,7 +115,7 @@ impl Step for WebKit {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        vec![Installer::new("apt-get", || apt::install(&["webkit2gtk-driver", "xvfb"]))]
+        vec![Installer::new("apt-get", || apt::install(&[apt::first_offered(&WEBKIT_DRIVER_PACKAGES)?, "xvfb"]))]
     }
 
     fn manual_instructions(&self) -> String {

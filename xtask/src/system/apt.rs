@@ -40,12 +40,25 @@ pub fn update() -> Result<()> {
 
 /// The version that would be installed. A name that only stands for another package has none.
 pub fn offered_version(package: &str) -> Result<String> {
-    let offered = || candidate(&output(command("apt-cache").env("LC_ALL", "C").args(["policy", package]))?);
-    if let Some(version) = offered() {
+    if let Some(version) = listed_version(package) {
         return Ok(version);
     }
     update()?;
-    offered().with_context(|| format!("this system has no package {package}"))
+    listed_version(package).with_context(|| format!("this system has no package {package}"))
+}
+
+/// The name that this system has for a package that was renamed.
+pub fn first_offered<'a>(names: &[&'a str]) -> Result<&'a str> {
+    let first = || names.iter().copied().find(|name| listed_version(name).is_some());
+    if let Some(name) = first() {
+        return Ok(name);
+    }
+    update()?;
+    first().with_context(|| format!("this system has no package {}", names.join(" or ")))
+}
+
+fn listed_version(package: &str) -> Option<String> {
+    candidate(&output(command("apt-cache").env("LC_ALL", "C").args(["policy", package]))?)
 }
 
 /// The LLVM version that a package depends on, such as 22 for `llvm-22`.
