@@ -7,7 +7,7 @@ use crate::project;
 use crate::setup::conda;
 use crate::setup::release::Release;
 use crate::setup::step::Installer;
-use crate::system::process::{command, quietly};
+use crate::system::process::{command, output, quietly};
 
 /// The release profile for the tools. They only bundle and convert, so their build time matters more than their speed.
 ///
@@ -68,7 +68,13 @@ fn install_command(package: &str) -> Command {
     cargo
 }
 
-/// The instructions for doing that by hand.
+/// Whether cargo has installed this version of a package into the project's cache.
+pub fn is_installed(package: &str, version: &str) -> bool {
+    let list = output(command("cargo").args(["install", "--list", "--root"]).arg(project::cache()));
+    list.is_some_and(|list| list.lines().any(|line| line == format!("{package} v{version}:")))
+}
+
+/// The instructions for installing a package by hand.
 pub fn by_hand(arguments: &str) -> String {
     format!("run `cargo install {arguments} --force --root \"{}\"`", project::cache().display())
 }

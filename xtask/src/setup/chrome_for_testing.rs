@@ -26,6 +26,7 @@ pub struct ChromeForTesting {
     platform: &'static str,
     /// The browser's path below the top folder of its archive.
     program: &'static str,
+    browser_checksum: Checksum,
 }
 
 impl ChromeForTesting {
@@ -33,16 +34,27 @@ impl ChromeForTesting {
         Self::new(env::consts::OS, env::consts::ARCH, Source::from_environment(), project::cache().join("browsers"))
     }
 
+    /// Google publishes no checksums, so each is the value that several unrelated projects have recorded.
     fn new(system: &str, processor: &str, source: Source, folder: PathBuf) -> Result<Self> {
-        let (platform, program) = match (system, processor) {
-            ("linux", "x86_64") => ("linux64", "chrome"),
-            ("linux", "aarch64") => ("linux-arm64", "chrome"),
-            ("macos", "x86_64") => ("mac-x64", MAC_PROGRAM),
-            ("macos", "aarch64") => ("mac-arm64", MAC_PROGRAM),
-            ("windows", "x86_64" | "aarch64") => ("win64", "chrome.exe"),
+        let (platform, program, checksum) = match (system, processor) {
+            ("linux", "x86_64") => {
+                ("linux64", "chrome", "b711c720f774be355197f32edf37e0651418ba036d92446ee2da19ac017540a7")
+            }
+            ("linux", "aarch64") => {
+                ("linux-arm64", "chrome", "1f496a826c9ba4d6a5f5bf2de686145fe718528c2cc3dbeb96b5893b89653724")
+            }
+            ("macos", "x86_64") => {
+                ("mac-x64", MAC_PROGRAM, "672b79dc79fdf28bb2ec9787b7fa33810c2b3cfd946a0fb4d3b72775f4e6fd9a")
+            }
+            ("macos", "aarch64") => {
+                ("mac-arm64", MAC_PROGRAM, "8bc590d1b1acac042a000234c768f31830f25a3983a83ed5e067114c87c4cad1")
+            }
+            ("windows", "x86_64" | "aarch64") => {
+                ("win64", "chrome.exe", "16edb57d6107bf1c48a7c149b8d78b155fe614410093796dd72441fd6640540f")
+            }
             _ => bail!("Chrome for Testing has no build for {system} on {processor}"),
         };
-        Ok(Self { source, folder, platform, program })
+        Ok(Self { source, folder, platform, program, browser_checksum: Checksum::Pinned(checksum) })
     }
 
     /// Where the pinned browser is, once it is downloaded.
@@ -58,8 +70,8 @@ impl ChromeForTesting {
 
     /// Downloads the pinned browser and its driver.
     pub fn install_pinned(&self) -> Result<()> {
-        self.install("chromedriver", VERSION, &driver_name())?;
-        self.install("chrome", VERSION, self.program)
+        self.install("chromedriver", VERSION, &driver_name(), Checksum::Unpublished)?;
+        self.install("chrome", VERSION, self.program, self.browser_checksum)
     }
 
     /// Downloads the driver for a browser that the user has installed.
@@ -67,7 +79,7 @@ impl ChromeForTesting {
         let address = self.source.address(&format!("{LATEST_RELEASE}{major}"));
         let version = download::fetch_text(&address)?;
         ensure!(version.split('.').all(|part| part.parse::<u32>().is_ok()), "{address} holds no version");
-        self.install("chromedriver", &version, &driver_name())
+        self.install("chromedriver", &version, &driver_name(), Checksum::Unpublished)
     }
 
     /// Installs the system libraries that the pinned browser lacks on a Linux without a desktop.
@@ -85,10 +97,10 @@ impl ChromeForTesting {
         self.folder.join(format!("{product}-{version}"))
     }
 
-    fn install(&self, product: &str, version: &str, program: &str) -> Result<()> {
+    fn install(&self, product: &str, version: &str, program: &str, checksum: Checksum) -> Result<()> {
         let platform = self.platform;
         let address = self.source.address(&format!("{ARCHIVES}/{version}/{platform}/{product}-{platform}.zip"));
-        let download = Download { address, checksum: Checksum::Unpublished };
+        let download = Download { address, checksum };
         // A program that doesn't start is kept, because it may only lack libraries.
         let check = |folder: &Path| {
             ensure!(folder.join(program).is_file(), "{} holds no {program}", download.address);
@@ -117,9 +129,11 @@ mod tests {
         let server = TestServer::start();
         for (system, platform, program) in [("linux", "linux64", "chrome"), ("windows", "win64", "chrome.exe")] {
             let cache = tempfile::tempdir().unwrap();
-            let builds = ChromeForTesting::new(system, "x86_64", server.source(), cache.path().into()).unwrap();
+            let mut builds = ChromeForTesting::new(system, "x86_64", server.source(), cache.path().into()).unwrap();
             put(&server, VERSION, platform, "chromedriver", &["LICENSE.chromedriver", &driver_name()]);
             put(&server, VERSION, platform, "chrome", &["ABOUT"]);
+            assert!(builds.install_pinned().unwrap_err().to_string().contains("is not used"));
+            builds.browser_checksum = Checksum::Unpublished;
             assert!(builds.install_pinned().unwrap_err().to_string().contains("holds no chrome"));
             put(&server, VERSION, platform, "chrome", &["ABOUT", program, "locales/en-US.pak"]);
             builds.install_pinned().unwrap();
@@ -143,7 +157,8 @@ mod tests {
         put(&server, VERSION, "mac-arm64", "chrome", &entries);
         put(&server, VERSION, "mac-arm64", "chromedriver", &["chromedriver"]);
         let cache = tempfile::tempdir().unwrap();
-        let builds = ChromeForTesting::new("macos", "aarch64", server.source(), cache.path().into()).unwrap();
+        let mut builds = ChromeForTesting::new("macos", "aarch64", server.source(), cache.path().into()).unwrap();
+        builds.browser_checksum = Checksum::Unpublished;
         builds.install_pinned().unwrap();
         release::check_starts(&builds.browser()).unwrap();
         let library = builds.folder_of("chrome", VERSION).join(framework).join(name);

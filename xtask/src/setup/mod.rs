@@ -35,19 +35,19 @@ use crate::setup::browser::Browser;
 pub use crate::setup::conda::install as conda_install;
 pub use crate::setup::libraries::Library;
 use crate::setup::node_step::Node;
-use crate::setup::other_browsers::{Firefox, Puppeteer, WebKit, WebKitPrograms};
+use crate::setup::other_browsers::{Firefox, WebKit, WebKitPrograms};
 pub use crate::setup::splitter::SPLITTER;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
 pub use crate::setup::wasm_bindgen::{TEST_RUNNER, WITHOUT_NAMES, bindgen};
 use crate::system::process::Beside;
 
-/// Whether a usable wasm-opt is installed. The page also builds without one.
+/// Whether the pinned wasm-opt is installed. The page also builds without one.
 pub fn has_wasm_opt() -> bool {
     wasm_opt::WasmOpt.detect().is_ok()
 }
 
-/// Whether the splitter is installed. The page also builds without it.
+/// Whether the pinned splitter is installed. The page also builds without it.
 pub fn has_splitter() -> bool {
     splitter::Splitter.detect().is_ok()
 }
@@ -99,7 +99,7 @@ pub fn javascript_tools() -> Result<PathBuf> {
 
 /// Installs Firefox and its driver if they are missing, and returns its path.
 pub fn firefox() -> Result<PathBuf> {
-    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(Firefox), Box::new(Puppeteer)])?;
+    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(Firefox), Box::new(npm_packages::PUPPETEER)])?;
     other_browsers::firefox()
 }
 

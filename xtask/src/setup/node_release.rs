@@ -10,7 +10,7 @@ use crate::setup::download::{Checksum, Download, Source};
 use crate::setup::{release, staging};
 
 /// Another major version needs another folder in [`project::node`].
-const VERSION: &str = "22.22.0";
+pub const VERSION: &str = "22.22.0";
 
 /// Downloads it into the cache, where it comes before the user's own Node.
 pub fn install() -> Result<()> {

@@ -6,10 +6,8 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result};
 
 use crate::setup::step::{Installer, Step};
+use crate::system::apt;
 use crate::system::process::find;
-use crate::system::{apt, node};
-
-const PACKAGES: [(&str, &str); 2] = [("puppeteer-core", "24"), ("pngjs", "7")];
 
 /// The names of the package with WebKit's driver. Ubuntu 26.04 has the second.
 const WEBKIT_DRIVER_PACKAGES: [&str; 2] = ["webkit2gtk-driver", "webkitgtk-webdriver"];
@@ -67,34 +65,6 @@ impl Step for Firefox {
 
     fn manual_instructions(&self) -> String {
         "install Firefox, and put it on the path or name it in the variable FIREFOX".into()
-    }
-}
-
-/// The npm packages that drive Firefox and decode screenshots.
-pub struct Puppeteer;
-
-impl Step for Puppeteer {
-    fn name(&self) -> String {
-        "puppeteer-core and pngjs".into()
-    }
-
-    fn usual_duration(&self) -> &'static str {
-        "15 s"
-    }
-
-    fn detect(&self) -> Result<String> {
-        for (name, _) in PACKAGES {
-            node::package(name).with_context(|| format!("{name} is not installed"))?;
-        }
-        Ok(node::folder().display().to_string())
-    }
-
-    fn installers(&self) -> Vec<Installer> {
-        vec![Installer::new("npm", || PACKAGES.iter().try_for_each(|(name, version)| node::install(name, version)))]
-    }
-
-    fn manual_instructions(&self) -> String {
-        "install Node with npm".into()
     }
 }
 

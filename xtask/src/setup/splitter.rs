@@ -1,7 +1,8 @@
 //! Step: the tool that moves the parts of the front page's program into files of their own.
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 
+use crate::project;
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::step::{Installer, Step};
 use crate::system::process::find;
@@ -15,7 +16,7 @@ pub struct Splitter;
 
 impl Step for Splitter {
     fn name(&self) -> String {
-        SPLITTER.into()
+        format!("{SPLITTER} {VERSION}")
     }
 
     fn usual_duration(&self) -> &'static str {
@@ -23,11 +24,15 @@ impl Step for Splitter {
     }
 
     fn detect(&self) -> Result<String> {
-        Ok(find(SPLITTER).with_context(|| format!("{SPLITTER} is not installed"))?.display().to_string())
+        let path = find(SPLITTER).with_context(|| format!("{SPLITTER} is not installed"))?;
+        // The program has no option that prints its version.
+        let is_pinned = path.starts_with(project::tools()) && cargo_install::is_installed(PACKAGE, VERSION);
+        ensure!(is_pinned, "{} is not known to be version {VERSION}", path.display());
+        Ok(path.display().to_string())
     }
 
     fn installers(&self) -> Vec<Installer> {
-        let options = &["--features", "build-binary"];
+        let options = &["--locked", "--features", "build-binary"];
         cargo_install::installers(&Tool { package: PACKAGE, version: VERSION.into(), options, release: None })
     }
 
@@ -36,6 +41,6 @@ impl Step for Splitter {
     }
 
     fn manual_instructions(&self) -> String {
-        cargo_install::by_hand(&format!("{PACKAGE}@{VERSION} --features build-binary"))
+        cargo_install::by_hand(&format!("{PACKAGE}@{VERSION} --locked --features build-binary"))
     }
 }

@@ -1,6 +1,6 @@
 //! Step: wasm-pack, which only its own suite needs.
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::step::{Installer, Step};
@@ -20,7 +20,12 @@ impl Step for WasmPack {
     }
 
     fn detect(&self) -> Result<String> {
-        output(command("wasm-pack").arg("--version")).context("wasm-pack is not installed")
+        let found = output(command("wasm-pack").arg("--version")).context("wasm-pack is not installed")?;
+        ensure!(
+            found.split_whitespace().nth(1) == Some(VERSION),
+            "the tests need version {VERSION}, but this is {found}"
+        );
+        Ok(found)
     }
 
     fn installers(&self) -> Vec<Installer> {
