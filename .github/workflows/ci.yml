@@ -102,24 +102,7 @@ jobs:
       - uses: actions/checkout@v6
       - name: Install Rust
         run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --target wasm32-unknown-unknown
-      - name: Run cargo xtask serve until the whole site is served
-        run: |
-          log=$RUNNER_TEMP/serve.log
-          touch "$log"
-          cargo xtask serve >"$log" 2>&1 &
-          server=$!
-          trap 'cat "$log"; kill "$server"' EXIT
-          until grep -q '^The whole site is ready' "$log"; do
-            kill -0 "$server"
-            sleep 5
-          done
-          address=$(awk '/^Replicarium is at/ { print $4 }' "$log")
-          for page in "" workshop/ manual/; do
-            curl --fail --silent --show-error --head "$address$page"
-          done
-          # The server also starts if an optional tool could not be installed.
-          if grep -q 'is built without' "$log"; then exit 1; fi
-      - run: cargo xtask test
+      - run: .github/readme-commands.sh
       - run: cargo test --package xtask
       - run: cargo run --profile unoptimized --package replicarium --no-default-features --features cli -- run three-copies
 

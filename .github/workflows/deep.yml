@@ -12,6 +12,8 @@ permissions:
 env:
   RUSTUP_TOOLCHAIN: 1.95.0
   CARGO_INCREMENTAL: 0
+  # This also covers the downloads that only an optimized build needs.
+  REPLICARIUM_NO_FALLBACK: 1
 
 jobs:
   test:

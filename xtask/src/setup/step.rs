@@ -1,11 +1,28 @@
 //! One step of the setup: a tool, how to detect it, and the ways to install it.
 
+use std::env;
 use std::ops::Range;
 use std::time::Instant;
 
 use anyhow::{Result, bail};
 
 use crate::system::headings::{flush, human};
+
+/// With this variable set to 1, a broken download fails the command, and can't hide behind another way.
+const NO_FALLBACK: &str = "REPLICARIUM_NO_FALLBACK";
+
+/// Whether a step may try further ways after its first, and may be skipped if it is optional.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fallback {
+    Allowed,
+    Forbidden,
+}
+
+impl Fallback {
+    fn from_environment() -> Self {
+        if env::var_os(NO_FALLBACK).is_some_and(|value| value == "1") { Self::Forbidden } else { Self::Allowed }
+    }
+}
 
 /// Something the builds or tests need on this machine.
 pub trait Step {
@@ -53,37 +70,46 @@ pub fn run(steps: &[Box<dyn Step>]) -> Result<()> {
 /// Runs the steps in a range of indices, and stops at the first that fails.
 pub fn run_range(steps: &[Box<dyn Step>], range: Range<usize>) -> Result<()> {
     for (index, step) in steps.iter().enumerate().take(range.end).skip(range.start) {
-        run_step(step.as_ref(), &format!("[{}/{}]", index + 1, steps.len()))?;
+        run_step(step.as_ref(), &format!("[{}/{}]", index + 1, steps.len()), Fallback::from_environment())?;
     }
     Ok(())
 }
 
-fn run_step(step: &dyn Step, number: &str) -> Result<()> {
+fn run_step(step: &dyn Step, number: &str, fallback: Fallback) -> Result<()> {
     let name = step.name();
     let start = Instant::now();
     print!("{number} {name} … ");
     flush();
-    let mut reasons = match step.detect() {
+    let missing = match step.detect() {
         Ok(found) => {
             println!("present ({found})");
             return Ok(());
         }
-        Err(reason) => vec![format!("at first: {reason:#}")],
+        Err(reason) => reason,
     };
-    println!("installing (usually {})", step.usual_duration());
-    for installer in step.installers() {
-        let outcome = (installer.install)().and_then(|()| step.detect());
-        match outcome {
+    println!("installing (usually {}): {missing:#}", step.usual_duration());
+    let mut reasons = vec![format!("at first: {missing:#}")];
+    for (index, installer) in step.installers().into_iter().enumerate() {
+        if index > 0 {
+            if fallback == Fallback::Forbidden {
+                reasons.push(format!("{NO_FALLBACK} forbids the other ways"));
+                break;
+            }
+            println!("   next way: {}", installer.name);
+        }
+        match (installer.install)().and_then(|()| step.detect()) {
             Ok(found) => {
                 println!("   done in {} ({found})", human(start.elapsed()));
                 return Ok(());
             }
-            Err(reason) => reasons.push(format!("by {}: {reason:#}", installer.name)),
+            Err(reason) => {
+                println!("   {} failed: {reason:#}", installer.name);
+                reasons.push(format!("by {}: {reason:#}", installer.name));
+            }
         }
     }
-    println!("   failed");
-    if let Some(consequence) = step.without() {
-        println!("  {}\n  {consequence}\n  to get it: {}", reasons.join("\n  "), step.manual_instructions());
+    if let Some(consequence) = step.without().filter(|_| fallback == Fallback::Allowed) {
+        println!("   {consequence}\n   to get it: {}", step.manual_instructions());
         return Ok(());
     }
     bail!(
@@ -140,6 +166,14 @@ mod tests {
     }
 
     #[test]
+    fn without_fallback_even_an_optional_step_fails_with_its_first_installer() {
+        let switch = Switch { on: Rc::default(), works: true, without: Some("it stays dark") };
+        let error = run_step(&switch, "[1/1]", Fallback::Forbidden).unwrap_err().to_string();
+        assert!(error.contains("wishes move nothing") && error.contains(NO_FALLBACK), "{error}");
+        assert!(!switch.on.get());
+    }
+
+    #[test]
     fn only_the_steps_in_the_range_run() {
         let switches: Vec<Rc<Cell<bool>>> = (0..3).map(|_| Rc::default()).collect();
         let steps: Vec<Box<dyn Step>> = switches
@@ -153,19 +187,27 @@ mod tests {
     #[test]
     fn the_second_installer_is_tried_when_the_first_fails() {
         let on = Rc::new(Cell::new(false));
-        run_step(&Switch { on: Rc::clone(&on), works: true, without: None }, "[1/1]").unwrap();
+        run_step(&Switch { on: Rc::clone(&on), works: true, without: None }, "[1/1]", Fallback::Allowed).unwrap();
         assert!(on.get());
     }
 
     #[test]
     fn an_optional_step_that_fails_stops_nothing() {
-        assert!(run_step(&Switch { on: Rc::default(), works: false, without: Some("it stays dark") }, "[1/1]").is_ok());
+        assert!(
+            run_step(
+                &Switch { on: Rc::default(), works: false, without: Some("it stays dark") },
+                "[1/1]",
+                Fallback::Allowed
+            )
+            .is_ok()
+        );
     }
 
     #[test]
     fn a_failure_names_the_step_the_reasons_and_the_manual_fix() {
-        let error =
-            run_step(&Switch { on: Rc::default(), works: false, without: None }, "[1/1]").unwrap_err().to_string();
+        let error = run_step(&Switch { on: Rc::default(), works: false, without: None }, "[1/1]", Fallback::Allowed)
+            .unwrap_err()
+            .to_string();
         for part in ["[1/1] switch", "wishes move nothing", "it is off", "by hand: press harder"] {
             assert!(error.contains(part), "{part} is missing in: {error}");
         }
