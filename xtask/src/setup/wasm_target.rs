@@ -3,7 +3,7 @@
 use std::env;
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 
 use crate::setup::step::{Installer, Step};
 use crate::setup::toolchain::{TARGET, Toolchain};
@@ -12,6 +12,9 @@ use crate::system::process::{command, quietly};
 
 /// The time limit for rustup if its server doesn't answer curl. By itself, rustup would wait for many minutes.
 const UNREACHABLE_LIMIT: Duration = Duration::from_secs(120);
+
+/// How often rustup is started again if its server answers. An interruption is no reason to install a second Rust.
+const RETRIES: u32 = 4;
 
 /// The standard library for Wasm, in a toolchain that can use it.
 pub struct WasmTarget;
@@ -34,7 +37,7 @@ impl Step for WasmTarget {
         if !Toolchain::Default.is_from_rustup() {
             return Vec::new();
         }
-        vec![Installer::new("rustup", add_by_rustup), Installer::new("the system's Rust packages", build_from_packages)]
+        vec![Installer::new("rustup", add_by_rustup), Installer::new("the system's Rust packages", wasm_std::install)]
     }
 
     fn manual_instructions(&self) -> String {
@@ -51,13 +54,11 @@ impl Step for WasmTarget {
 
 /// rustup resumes an interrupted download, and gives up a stalled one.
 fn add_by_rustup() -> Result<()> {
-    let limit = (!rustup_server_answers()).then_some(UNREACHABLE_LIMIT);
-    quietly(command("rustup").args(["target", "add", TARGET]), limit)
-}
-
-fn build_from_packages() -> Result<()> {
-    ensure!(!rustup_server_answers(), "no second Rust is installed, because rustup's server can be reached");
-    wasm_std::install()
+    let add = |limit| quietly(command("rustup").args(["target", "add", TARGET]), limit);
+    if !rustup_server_answers() {
+        return add(Some(UNREACHABLE_LIMIT));
+    }
+    (0..RETRIES).fold(add(None), |outcome, _| outcome.or_else(|_| add(None)))
 }
 
 fn rustup_server_answers() -> bool {
