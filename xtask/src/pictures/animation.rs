@@ -8,7 +8,7 @@ use crate::setup::{self, Need};
 use crate::system::node;
 
 /// A GIF encoder and a PNG decoder.
-const PACKAGES: [(&str, &str); 2] = [("gifenc", "1"), ("pngjs", "7")];
+const PACKAGES: [(&str, &str); 2] = [("gifenc", "1.0.3"), ("pngjs", "7.0.0")];
 
 /// Builds the site, follows the front page's captions in Chrome, and writes `docs/front-page.gif`.
 pub fn record(project: &Project) -> Result<()> {
