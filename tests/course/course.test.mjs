@@ -84,7 +84,7 @@ test("a course is published, solved in the browser, handed in and graded as the 
   assert.doesNotMatch(read("public/exercises/keep-the-dose.toml"), /solution|wrong|acks = 1/);
 
   const site = await serve({ "/clinic/": folder(join(cwd, "public")) });
-  const page = await visit(`${site.origin}/clinic/?assignment=spring`);
+  const page = await visit(`${site.origin}/clinic/?assignment=spring`, { hasOfflineWorker: true });
   const find = within(page);
   await assertOrder(page);
   await find("course-go-on").click();

@@ -40,7 +40,8 @@ function recordTexts() {
   };
 }
 
-const browser = await chromium.launch({ executablePath: process.env.CHROME_BINARY, args: flags });
+// The tabs of one context share a process, and so the Wasm that it has compiled.
+const browser = await chromium.launch({ executablePath: process.env.CHROME_BINARY, args: [...flags, "--process-per-site"] });
 after(() => browser.close());
 
 /** Slows a tab and its frames down, if that is asked for. */
@@ -52,13 +53,17 @@ export async function throttle(page) {
 }
 
 /** A window of its own in the browser, which has kept nothing yet. Its pages may complain only as `allowed` has it. */
-export async function visit(address, { allowed = /^$/, context = undefined, width = 1280, height = 800, hasTouch = false, hasProbe = true } = {}) {
+export async function visit(address, { allowed = /^$/, context = undefined, width = 1280, height = 800, hasTouch = false, hasProbe = true, hasOfflineWorker = false } = {}) {
   const own = context ?? (await browser.newContext({ viewport: { width, height }, hasTouch }));
   own.setDefaultTimeout(PATIENCE_MS);
   const page = await own.newPage();
   if (hasProbe) {
     await page.addInitScript(PROBE);
     await page.addInitScript(recordTexts);
+  }
+  if (!hasOfflineWorker) {
+    // It would fetch and store the whole site for each test.
+    await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
   }
   await throttle(page);
   page.complaints = [];

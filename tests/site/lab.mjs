@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 import { dist, folder, require, serve, until, visit } from "./browser.mjs";
+import { withWarmContext } from "./warm-context.mjs";
 
 export const DESKTOP = { width: 1440, height: 900, mobile: false };
 export const PHONE = { width: 390, height: 664, mobile: true };
@@ -37,11 +38,12 @@ export const withDefaultView = (screen) => ({ ...screen, view: null });
  * Runs a journey in a new window, on the stage unless the screen has another `view`. The console must have no errors or
  * warnings, even as the page closes.
  */
-export async function withLab({ width, height, mobile = false, colorScheme = "light", view = "stage" }, address, journey) {
-  const page = await visit("about:blank", { width, height });
+export const withLab = (screen, address, journey) => withWarmContext(HOME, (context) => runJourney(context, screen, address, journey));
+
+async function runJourney(context, { width, height, mobile = false, colorScheme = "light", view = "stage" }, address, journey) {
+  const page = await visit("about:blank", { context });
   try {
-    // The offline worker would fetch and store the whole site for each test.
-    await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
+    await page.setViewportSize({ width, height });
     await page.emulateMedia({ colorScheme });
     const lab = new Lab(page, await page.context().newCDPSession(page));
     await lab.devtools.send("Emulation.setDeviceMetricsOverride", { width, height, mobile, deviceScaleFactor: 1 });
@@ -54,8 +56,6 @@ export async function withLab({ width, height, mobile = false, colorScheme = "li
   } catch (error) {
     console.error(`At ${width}×${height}, the console says:`, page.complaints);
     throw error;
-  } finally {
-    await page.context().close();
   }
 }
 

@@ -38,7 +38,7 @@ test("it works without a network after a visit, and follows an update at once", 
   assert.notEqual(rewritten("nines/index.html"), String(files("nines/index.html")));
   const site = await serve({ "/some/path/": rewritten });
   const address = `${site.origin}/some/path/?lab`;
-  const window = await visit(address, { allowed: /ERR_|Failed to load/ });
+  const window = await visit(address, { allowed: /ERR_|Failed to load/, hasOfflineWorker: true });
   await isKept(window);
 
   // The site is updated: the next visit shows the new version, and what comes from the old one is gone soon.
@@ -68,11 +68,11 @@ test("it works without a network after a visit, and follows an update at once", 
 test("a page never gets a file of another version", async () => {
   let current = files;
   const site = await serve({ "/": (path) => current(path) });
-  const old = await visit(`${site.origin}/?lab`, { allowed: /ERR_|Failed to load/ });
+  const old = await visit(`${site.origin}/?lab`, { allowed: /ERR_|Failed to load/, hasOfflineWorker: true });
   const keeps = (version) => old.evaluate(async (version) => (await caches.keys()).some((name) => name.endsWith(version)), version);
   await isKept(old);
   current = updated;
-  const fresh = await visit(`${site.origin}/?lab`, { context: old.context(), allowed: /ERR_|Failed to load/ });
+  const fresh = await visit(`${site.origin}/?lab`, { context: old.context(), allowed: /ERR_|Failed to load/, hasOfflineWorker: true });
   await until(() => keeps(NEXT), "the new version is kept too");
   await rests(fresh);
   const text = (window) => window.evaluate(async () => (await fetch("exercises/redundancy.toml")).ok && (await fetch("exercises/one-copy.toml")).text());
@@ -89,7 +89,7 @@ test("a page never gets a file of another version", async () => {
 test("a site that is half updated does not replace the version that is kept", async () => {
   let current = files;
   const site = await serve({ "/": (path) => current(path) });
-  const window = await visit(`${site.origin}/?lab`, { allowed: /ERR_|Failed to load/ });
+  const window = await visit(`${site.origin}/?lab`, { allowed: /ERR_|Failed to load/, hasOfflineWorker: true });
   await isKept(window);
   let isAsked = false;
   current = (path) => {

@@ -33,7 +33,6 @@ function breakRendering() {
 async function open(context, address) {
   const page = await visit("about:blank");
   context.after(() => page.context().close());
-  await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
   await page.goto(`${origin}/${address}`);
   return page;
 }

@@ -260,8 +260,6 @@ const VIEWS = {
 
 test("the released addresses of the site open their views", async () => {
   const page = await visit("about:blank");
-  // The offline worker would fetch the whole site.
-  await page.addInitScript("delete Navigator.prototype.serviceWorker");
   const routes = ["44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "c4c281b3"].flatMap((release) => fixture(`${release}/routes.json`));
   for (const { address, shows, server, text, seed, exercise, settings = {}, inputs } of routes) {
     await page.goto(SITE + address);

@@ -25,12 +25,16 @@ export async function hasSaid(locator, pattern) {
 
 /** Runs axe-core on the final colours. The simulation stands still meanwhile, since it would start new transitions. */
 export async function assertAccessible(page) {
-  await page.evaluate(readFileSync(require.resolve("axe-core/axe.min.js"), "utf8"));
+  if (await page.evaluate(() => !globalThis.axe)) {
+    await page.evaluate(`${readFileSync(require.resolve("axe-core/axe.min.js"), "utf8")}; undefined`);
+  }
   const options = {
     runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"],
     rules: { "label-content-name-mismatch": { enabled: true } },
+    resultTypes: ["violations"],
   };
-  const { violations } = await page.evaluate((options) => globalThis.probe.settled(() => globalThis.axe.run(options)), options);
+  const findViolations = (options) => globalThis.probe.settled(async () => (await globalThis.axe.run(options)).violations);
+  const violations = await page.evaluate(findViolations, options);
   assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map(({ target }) => `${id}: ${target}`)), []);
 }
 
