@@ -17,7 +17,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 env:
-  # Pinned, because the new lints of a new Clippy would fail an unchanged checkout.
+  # The version that `cargo xtask check` lints with. newest-rust.yml tries the newest one.
   RUSTUP_TOOLCHAIN: 1.95.0
   CARGO_INCREMENTAL: 0
   # Whatever is published has passed --full. Any other commit gets what `.ci/run` runs.

@@ -5,11 +5,11 @@ pub mod shell;
 
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 
 use crate::build::notices;
 use crate::project::Project;
-use crate::setup;
+use crate::setup::{self, LintToolchain};
 use crate::system::headings::under;
 use crate::system::process::{command, find, quietly, run};
 
@@ -49,22 +49,23 @@ fn check_javascript(project: &Project, failed: &mut Vec<&str>) {
     }
 }
 
-fn check_rust(project: &Project, failed: &mut Vec<&str>) {
+fn check_lints(project: &Project, toolchain: &LintToolchain, failed: &mut Vec<&str>) {
     let checks: [(&str, &[&str]); 4] = [
         ("format", &["fmt", "--all", "--check"]),
-        (
-            "lints, everything",
-            &["clippy", "--workspace", "--all-targets", "--test=tikv", "--all-features", "--", "-D", "warnings"],
-        ),
-        (
-            "lints, engine only",
-            &["clippy", "--package", "replicarium", "--lib", "--no-default-features", "--", "-D", "warnings"],
-        ),
-        // With the examples, the dependencies have the features that the lints have just compiled them with.
+        ("lints, everything", &["check", "--workspace", "--all-targets", "--test=tikv", "--all-features"]),
+        // With the examples, the crates have the features that the lints have just checked them with.
         ("docs", &["doc", "--no-deps", "--workspace", "--all-features", "--lib", "--examples"]),
+        ("lints, engine only", &["check", "--package", "replicarium", "--lib", "--no-default-features"]),
     ];
     for (name, arguments) in checks {
-        note(name, under(name, || cargo(project, arguments)).0, failed);
+        note(name, under(name, || run(toolchain.cargo(project).args(arguments))).0, failed);
+    }
+}
+
+fn check_rust(project: &Project, failed: &mut Vec<&str>) {
+    match setup::lint_toolchain() {
+        Ok(toolchain) => check_lints(project, &toolchain, failed),
+        Err(error) => note("lints", Err(error), failed),
     }
     note("Wasm tests", under("Wasm tests", || check_wasm_tests(project)).0, failed);
     note("licence notices", under("licence notices", || notices::check(project)).0, failed);
@@ -100,15 +101,5 @@ fn note<'a>(name: &'a str, result: Result<()>, failed: &mut Vec<&'a str>) {
 }
 
 fn cargo(project: &Project, arguments: &[&str]) -> Result<()> {
-    let component = arguments.first().copied().unwrap_or_default();
-    if let Some((program, part)) = match component {
-        "fmt" => Some(("cargo-fmt", "rustfmt")),
-        "clippy" => Some(("cargo-clippy", "clippy")),
-        _ => None,
-    } && find(program).is_none()
-    {
-        bail!("{program} is not installed: run `rustup component add {part}`");
-    }
-    run(command("cargo").current_dir(project.root()).args(arguments).env("RUSTDOCFLAGS", "-D warnings"))
-        .with_context(|| format!("`cargo {component}` does not pass"))
+    run(command("cargo").current_dir(project.root()).args(arguments))
 }

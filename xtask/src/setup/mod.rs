@@ -8,6 +8,7 @@ mod conda;
 mod download;
 mod javascript_tools;
 mod libraries;
+mod lint_toolchain;
 mod mdbook;
 mod node_release;
 mod node_step;
@@ -34,6 +35,7 @@ use crate::project::Project;
 use crate::setup::browser::Browser;
 pub use crate::setup::conda::install as conda_install;
 pub use crate::setup::libraries::Library;
+pub use crate::setup::lint_toolchain::LintToolchain;
 use crate::setup::node_step::Node;
 use crate::setup::other_browsers::{Firefox, WebKit, WebKitPrograms};
 pub use crate::setup::splitter::SPLITTER;
@@ -72,6 +74,12 @@ pub fn trunk() -> Result<()> {
 pub fn wasm_toolchain() -> Result<Toolchain> {
     step::run(&[Box::new(wasm_target::WasmTarget)])?;
     Toolchain::find()
+}
+
+/// Gets the Rust that judges lints and format.
+pub fn lint_toolchain() -> Result<LintToolchain> {
+    step::run(&[Box::new(lint_toolchain::LintRust)])?;
+    LintToolchain::find()
 }
 
 /// Gets only the runner of Wasm tests, and prints nothing if it is there.
