@@ -9,7 +9,7 @@ import { visit, within } from "../site/browser.mjs";
 import { hasSaid } from "../site/simple.mjs";
 
 test("serve prints an address whose front page plays, and its links work before the rest is built", async () => {
-  const server = spawn(process.env.XTASK, ["serve", "--port", "0"], { stdio: ["ignore", "pipe", "inherit"] });
+  const server = spawn(process.env.XTASK, ["serve", "--port", "0", "--in-test-folder"], { stdio: ["ignore", "pipe", "inherit"] });
   after(() => server.kill());
   const lines = createInterface({ input: server.stdout })[Symbol.asyncIterator]();
   const printed = async (pattern) => {

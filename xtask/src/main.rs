@@ -29,7 +29,7 @@ use clap::{Parser, Subcommand};
 use crate::bench::bench_page;
 use crate::build::{Mode, manual, notices, npm, scorm, sizes, trunk};
 use crate::pictures::{animation, screenshots, shots};
-use crate::project::Project;
+use crate::project::{Project, SiteUse};
 use crate::setup::Need;
 use crate::test::selection::Selection;
 use crate::test::suite::{Level, Suite};
@@ -61,6 +61,9 @@ enum Task {
         /// Accepted for earlier scripts: this build is always the quick one.
         #[arg(long, hide = true)]
         quick: bool,
+        /// Use the tests' folder, so that the test of this command leaves a running one alone.
+        #[arg(long, hide = true)]
+        in_test_folder: bool,
     },
     /// Build the optimized site into `dist/` and print the sizes of what a visitor downloads.
     Build {
@@ -201,9 +204,10 @@ fn run(task: Task) -> Result<ExitCode> {
     let project = Project::find()?;
     let clean = match task {
         Task::Setup => setup::setup(&project, Need::ALL).and_then(|_| setup::mdbook())?,
-        Task::Serve { port, open, student, quick: _ } => {
+        Task::Serve { port, open, student, quick: _, in_test_folder } => {
             let mode = if student { Mode::Student } else { Mode::Quick };
-            serve::build_and_serve(&project.with_quick_site(), mode, port, open).map(|()| true)?
+            let site_use = if in_test_folder { SiteUse::Tested } else { SiteUse::Served };
+            serve::build_and_serve(&project.with_quick_site(site_use), mode, port, open).map(|()| true)?
         }
         Task::Build { smallest, quick } => {
             let mode = match (smallest, quick) {
@@ -219,8 +223,10 @@ fn run(task: Task) -> Result<ExitCode> {
         }
         Task::TrunkHook => trunk::hook(&project).map(|()| true)?,
         Task::WasmTestRunner { arguments } => wasm_tests::run_program(&project, &arguments)?,
-        Task::Manual => manual::add(&project.with_quick_site()).map(|()| true)?,
-        Task::Npm { test, quick: true } => make_package(&project.with_quick_site(), Mode::Quick, test)?,
+        Task::Manual => manual::add(&project.with_quick_site(SiteUse::Served)).map(|()| true)?,
+        Task::Npm { test, quick: true } => {
+            make_package(&project.with_quick_site(SiteUse::Packaged), Mode::Quick, test)?
+        }
         Task::Npm { test, quick: false } => make_package(&project, Mode::Small, test)?,
         Task::Scorm { exercises } => {
             let ready = Mode::Small.set_up(&project, &[])?;

@@ -8,11 +8,27 @@ use anyhow::{Context as _, Result};
 use toml_edit::{DocumentMut, Item};
 
 /// The checkout this tool works on.
+#[derive(Clone)]
 pub struct Project {
     root: PathBuf,
     dist: PathBuf,
-    /// The name under which the site's programs are kept between builds.
-    site_name: &'static str,
+    optimized: Optimized,
+}
+
+/// Which programs of a site are optimized for size. The others are quick builds.
+#[derive(Clone, Copy)]
+pub enum Optimized {
+    All,
+    FrontPage,
+    Nothing,
+}
+
+/// What a quick site is for. Each use has its own folder, because a build begins by emptying it.
+#[derive(Clone, Copy)]
+pub enum SiteUse {
+    Served,
+    Tested,
+    Packaged,
 }
 
 impl Project {
@@ -23,27 +39,31 @@ impl Project {
             .ancestors()
             .find(|folder| folder.join("xtask").join("Cargo.toml").is_file())
             .context("this is not inside a checkout of the project: no xtask folder was found upwards from here")?;
-        Ok(Self { root: root.to_owned(), dist: root.join("dist"), site_name: "dist" })
+        Ok(Self { root: root.to_owned(), dist: root.join("dist"), optimized: Optimized::All })
     }
 
     /// The same checkout with its site in cargo's folder, so that a quick build never replaces one to be published.
-    pub fn with_quick_site(&self) -> Self {
-        Self { root: self.root.clone(), dist: self.target().join("site"), site_name: "site" }
+    pub fn with_quick_site(&self, site_use: SiteUse) -> Self {
+        let folder = match site_use {
+            SiteUse::Served => "site",
+            SiteUse::Tested => "test-site",
+            SiteUse::Packaged => "npm-site",
+        };
+        Self { root: self.root.clone(), dist: self.target().join(folder), optimized: Optimized::Nothing }
     }
 
-    /// The same checkout with a site for the optimized front page alone. It shares that program with `dist/`.
+    /// The same checkout with a quick site whose front page is optimized. It shares that program with `dist/`.
     pub fn with_smoke_site(&self) -> Self {
-        Self { root: self.root.clone(), dist: self.target().join("smoke-site"), site_name: "dist" }
+        Self { root: self.root.clone(), dist: self.target().join("smoke-site"), optimized: Optimized::FrontPage }
     }
 
     /// The same site in another folder. Its programs are not made again.
     pub fn with_site_in(&self, dist: PathBuf) -> Self {
-        Self { root: self.root.clone(), dist, site_name: self.site_name }
+        Self { root: self.root.clone(), dist, optimized: self.optimized }
     }
 
-    /// The folder that keeps the site's programs between builds.
-    pub fn programs(&self) -> PathBuf {
-        self.target().join("programs").join(self.site_name)
+    pub fn optimized(&self) -> Optimized {
+        self.optimized
     }
 
     /// The top folder of the checkout.

@@ -65,8 +65,7 @@ impl Mode {
 
     /// Sets up what this kind of build needs. The front page is compiled beside any installation.
     pub fn set_up(self, project: &Project, needs: &[Need]) -> Result<Ready> {
-        let front_page =
-            |toolchain| Beside::start(&mut Build { project, toolchain, mode: Self::Quick }.cargo(&SIMPLE_VIEW));
+        let front_page = |toolchain| Build { project, toolchain, mode: Self::Quick }.start(&SIMPLE_VIEW);
         let ready = setup::setup_beside(project, needs, if self == Self::Quick { Some(&front_page) } else { None })?;
         if self.is_optimized() {
             setup::optimizers()?;
@@ -79,7 +78,7 @@ impl Mode {
 pub fn build(project: &Project, toolchain: Toolchain, mode: Mode) -> Result<()> {
     let build = Build::new(project, toolchain, mode);
     let all = || {
-        if !project.programs().is_dir() {
+        if !programs::folder(project, &LAB).is_dir() {
             println!("The first time, this takes several minutes.");
         }
         // Each program is bound and optimized while the next one compiles.
@@ -92,13 +91,18 @@ pub fn build(project: &Project, toolchain: Toolchain, mode: Mode) -> Result<()> 
             }
             bindings.into_iter().try_for_each(|binding| binding.join().map_err(|_| anyhow!("a binding panicked"))?)
         })?;
-        site::begin(project)?;
-        site::add(project, &NINES)?;
-        site::finish(project)?;
-        workshop::add(project)?;
-        manual::add(project)
+        assemble(project)
     };
     under("build the site", all).0.context("the site can't be built")
+}
+
+/// Writes the whole site, from programs that are already built.
+pub fn assemble(project: &Project) -> Result<()> {
+    site::begin(project)?;
+    site::add(project, &NINES)?;
+    site::finish(project)?;
+    workshop::add(project)?;
+    manual::add(project)
 }
 
 /// One way to build, on this machine.
@@ -124,6 +128,11 @@ impl<'a> Build<'a> {
     pub fn program(&self, program: &Program) -> Result<()> {
         compile(&mut self.cargo(program)).with_context(|| format!("{} can't be compiled", program.title))?;
         self.bind(program)
+    }
+
+    /// Starts to compile a program in the background.
+    pub fn start(&self, program: &Program) -> Result<Beside> {
+        Beside::start(&mut self.cargo(program))
     }
 
     fn is_split(&self, program: &Program) -> bool {

@@ -1,11 +1,11 @@
 //! The site's three Wasm programs, and the steps from what cargo builds to what a browser loads.
 
-use std::fs;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::project::Project;
+use crate::project::{Optimized, Project};
 use crate::setup;
 use crate::system::files;
 use crate::system::process::{command, quietly, run};
@@ -89,16 +89,24 @@ const PARTS_LOADER: &str = "__wasm_split.js";
 
 /// The folder with a program's files, under names without a checksum.
 pub fn folder(project: &Project, program: &Program) -> PathBuf {
-    project.programs().join(program.target[1])
+    let is_optimized = match project.optimized() {
+        Optimized::All => true,
+        Optimized::FrontPage => program.folder == SIMPLE_VIEW.folder,
+        Optimized::Nothing => false,
+    };
+    project.target().join("programs").join(if is_optimized { "dist" } else { "site" }).join(program.target[1])
 }
 
 /// Makes the program's files from the Wasm that cargo has `built`, unless they were made from that same file.
 pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, is_optimized: bool) -> Result<()> {
     let folder = folder(project, program);
+    // `serve` and the tests may get here at the same time. The second one then finds the files ready.
+    let _lock = lock(&folder.with_extension("lock"))?;
     let modified = fs::metadata(built).and_then(|file| file.modified());
     let modified = modified.with_context(|| format!("{} can't be read", built.display()))?;
     let stamp = folder.with_extension("source");
-    let source = format!("{} {modified:?} {is_optimized}", built.display());
+    let optimizer = is_optimized.then_some(setup::BINARYEN_VERSION);
+    let source = format!("{} {modified:?} {optimizer:?}", built.display());
     if folder.is_dir() && fs::read_to_string(&stamp).is_ok_and(|known| known == source) {
         return Ok(());
     }
@@ -123,6 +131,16 @@ pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, 
             .with_context(|| format!("{} can't be optimized", program.title))?;
     }
     files::write(&stamp, source)
+}
+
+/// Waits until no other process has the file at `path`, and keeps it until the result is dropped.
+fn lock(path: &Path) -> Result<File> {
+    let open = || {
+        fs::create_dir_all(path.parent().unwrap_or(path))?;
+        let file = File::options().create(true).append(true).read(true).open(path)?;
+        file.lock().map(|()| file)
+    };
+    open().with_context(|| format!("{} can't be locked", path.display()))
 }
 
 /// Writes the parts and their loader into `folder`, and returns the path of the main part.

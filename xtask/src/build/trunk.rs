@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 
 use crate::build::{self, Mode};
 use crate::build::{offline, sizes};
-use crate::project::Project;
+use crate::project::{Project, SiteUse};
 use crate::system::files;
 
 /// Only the script with which `trunk serve` reloads a page has this.
@@ -23,7 +23,7 @@ pub fn hook(project: &Project) -> Result<()> {
     let (mode, project) = if is_release {
         (Mode::Small, project.with_site_in(staging))
     } else {
-        (Mode::Quick, project.with_quick_site().with_site_in(staging))
+        (Mode::Quick, project.with_quick_site(SiteUse::Served).with_site_in(staging))
     };
     build::build(&project, mode.set_up(&project, &[])?.toolchain, mode)?;
     match reload_script(&staged_page) {

@@ -42,6 +42,7 @@ pub use crate::setup::splitter::SPLITTER;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
 pub use crate::setup::wasm_bindgen::{TEST_RUNNER, WITHOUT_NAMES, bindgen};
+pub use crate::setup::wasm_opt::VERSION as BINARYEN_VERSION;
 use crate::system::process::Beside;
 
 /// Whether the pinned wasm-opt is installed. The page also builds without one.

@@ -12,7 +12,7 @@ use crate::system::node;
 use crate::system::process::{binaryen_folder, command, find, output};
 
 /// The budgets in `build/sizes.rs` were measured with this version of Binaryen.
-const VERSION: &str = "121";
+pub const VERSION: &str = "121";
 
 const PROGRAM: &str = "wasm-opt";
 

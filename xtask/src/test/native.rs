@@ -1,13 +1,13 @@
 //! The single build that all native tests share.
 
-use std::env;
 use std::path::PathBuf;
 use std::process::Command;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 
 use crate::project::Project;
-use crate::system::process::{command, compile};
+use crate::system::cargo_messages;
+use crate::system::process::command;
 use crate::test::{rustc_wrapper, selection};
 
 /// `cargo test` for this machine.
@@ -33,18 +33,16 @@ pub fn with_slow_tests() -> Vec<String> {
 
 /// Builds the command line as part of the native build, and returns its path.
 pub fn command_line(project: &Project) -> Result<PathBuf> {
-    compile(tests(project).args(["--test", "cli", "--no-run"])).context("there is no command line")?;
-    let program = project.target().join("debug").join(format!("replicarium{}", env::consts::EXE_SUFFIX));
-    if !program.is_file() {
-        bail!("the build left no {}", program.display());
-    }
-    Ok(program)
+    executable(tests(project).args(["--test", "cli", "--no-run"]), "replicarium")
 }
 
 /// The same for an example.
 pub fn example(project: &Project, name: &str) -> Result<PathBuf> {
-    let mut cargo = command("cargo");
-    compile(cargo.current_dir(project.root()).args(["build", "--example", name]))
-        .with_context(|| format!("{name} can't be compiled"))?;
-    Ok(project.target().join("debug/examples").join(name).with_extension(env::consts::EXE_EXTENSION))
+    executable(command("cargo").current_dir(project.root()).args(["build", "--example", name]), name)
+}
+
+fn executable(cargo: &mut Command, name: &str) -> Result<PathBuf> {
+    let artifacts = cargo_messages::compile(cargo).with_context(|| format!("{name} can't be compiled"))?;
+    let mut named = artifacts.into_iter().filter(|artifact| artifact.name == name);
+    named.find_map(|artifact| artifact.executable).with_context(|| format!("the build has no program {name}"))
 }

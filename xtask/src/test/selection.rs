@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 
 /// The tests in one file whose names contain a text.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Test {
     /// The file's name without its endings.
     pub file: &'static str,
@@ -125,7 +125,7 @@ const SEARCH: Test = test("search", "the front page attacks its own cluster");
 const SHARED_LINK: Test = test("front", "a shared link replays the run");
 const STORY: Test = test("steps", "an example is told in steps");
 
-/// The tests in `tests/site/` that CI runs on the optimized front page. Together they use each of its parts.
+/// The tests in `tests/site/` that the suite `smoke` runs on the optimized front page. Together they use each of its parts.
 pub const SMOKE: &[Test] = &[
     DATABASE_PAGE,
     FRONT_PAGE,

@@ -29,7 +29,7 @@ impl Level {
 }
 
 /// A part of the tests that can be run by itself. `cargo xtask test` reports them in this order.
-#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Suite {
     /// The protocols' state machines, whole clusters, scenarios and exercises, as Wasm in Node.
     Node,
