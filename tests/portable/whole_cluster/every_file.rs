@@ -1,7 +1,7 @@
 //! The rules for files and services under settings that the engine's short stories don't have.
 
 use replicarium::session::Session;
-use replicarium::sim::{FileId, ServerId};
+use replicarium::sim::{FileId, GroupId, ServerId};
 use replicarium::world::{BackupStatus, EventKind, OutcomeView};
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -240,6 +240,23 @@ fn the_last_instance_of_a_service_says_why_it_stays() {
     );
     assert!(first(&session, |kind| matches!(kind, EventKind::RemovalWaitsForService { .. })).is_some());
     assert!(session.world().servers().any(|server| server == ServerId(1)));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_last_instance_of_a_service_hands_over_only_once_another_one_runs() {
+    for mode in ["active-standby", "active-active"] {
+        let session = played(&format!(
+            "until = '7 s'
+            services = [{{ name = 'web', mode = '{mode}', servers = ['S1', 'S2'] }}]
+            at = [{{ time = '100 ms', crash = 'S1' }}, {{ time = '1 s', remove_server = 'S2' }}, {{ time = '5 s', restart = 'S1' }}]"
+        ));
+        let primaries = session.events().iter().filter_map(|event| match event.kind {
+            EventKind::BecamePrimary { server, group, .. } if group != GroupId(0) => Some(server.0),
+            _ => None,
+        });
+        assert_eq!(primaries.collect::<Vec<_>>(), [1, 2, 1], "{mode}");
+        assert!(session.world().servers().all(|server| server != ServerId(2)), "{mode}");
+    }
 }
 
 #[wasm_bindgen_test(unsupported = test)]

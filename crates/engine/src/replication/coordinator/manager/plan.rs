@@ -249,12 +249,16 @@ fn next_step(cluster: Cluster<'_>, group: GroupId, membership: &Membership) -> M
         !cluster.keeps_files(group) && wanted.iter().any(|id| members.contains(id) && cluster.is_heard(*id));
     let may_join_later = |server: &ServerId| is_replaced || (is_full && membership.has(*server));
     let standbys: Vec<ServerId> = wanted.iter().copied().filter(may_join_later).collect();
+    let leader = membership.primary.filter(|primary| members.contains(primary));
+    // Otherwise the last instance would hand over to itself, again and again.
+    let lacks_successor =
+        !cluster.keeps_files(group) && !is_replaced && leader.is_some_and(|leader| !wanted.contains(&leader));
     let change = Reconfiguration {
         wanted,
         members: &members,
         standbys: &standbys,
-        leader: membership.primary.filter(|primary| members.contains(primary)),
-        needs_surplus: wanted.is_empty() || cluster.needs_surplus(group, membership),
+        leader,
+        needs_surplus: wanted.is_empty() || lacks_successor || cluster.needs_surplus(group, membership),
     };
     let step = change.step();
     if step.is_wait() && !change.surplus().is_empty() && broken(Mutation::TrimEarly) {
