@@ -103,8 +103,6 @@ const cluster = fixture("c4c281b3/storage.json");
 for (const [where, isSameTab] of [["in its tab", true], ["at the next visit", false]]) {
   test(`a released cluster of the front page continues ${where}, and is saved again`, async () => {
     const page = await visit(`${origin}/school`);
-    // The offline worker would fetch the whole site.
-    await page.context().addInitScript("delete Navigator.prototype.serviceWorker");
     await page.evaluate(fillStorage, cluster);
     await page.evaluate((texts) => Object.assign(sessionStorage, texts), isSameTab ? cluster.sessionStorage : {});
     await page.goto(`${origin}/site/index.html`);
