@@ -51,7 +51,7 @@ fn every_exercise_passes_the_lint() {
 }
 
 /// Opening an exercise in the editor and saving it again doesn't change it.
-#[wasm_bindgen_test(unsupported = test)]
+#[wasm_bindgen_test]
 fn every_exercise_round_trips_through_the_editor() {
     for exercise in all() {
         let manuscript = Manuscript::read(&exercise.file, &exercise.source).expect("it is TOML");

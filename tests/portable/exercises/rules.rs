@@ -33,7 +33,7 @@ fn there_is_no_key_to_copy() {
     );
 }
 
-#[wasm_bindgen_test(unsupported = test)]
+#[wasm_bindgen_test]
 fn an_empty_submission_scores_zero() {
     for exercise in all() {
         let grade = grade(&exercise, &Submission::new(&exercise)).expect("it can be graded");
