@@ -94,11 +94,17 @@ test("type-ahead in a list triggers no shortcuts", () => withLab(DESKTOP, IDLE, 
   await lab.locate("dialog[open]");
 }));
 
-test("a term shows a tooltip on focus and Escape closes it", () => withLab(DESKTOP, IDLE, async (lab) => {
+test("a term shows a tooltip on focus and under the pointer, and Escape closes it", () => withLab(DESKTOP, IDLE, async (lab) => {
   await lab.find("server-S1");
   await lab.page.locator(".term-word").first().focus();
   await lab.locate("[role=tooltip]");
   await lab.assertAccessible();
   await lab.press("Escape");
   assert.equal(await lab.count("[role=tooltip]"), 0);
+
+  await lab.focus("play");
+  await lab.page.locator(".term-word").first().hover();
+  await lab.locate("[role=tooltip]");
+  await lab.page.mouse.move(0, 0);
+  await lab.expectNone("[role=tooltip]");
 }));

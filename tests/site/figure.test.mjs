@@ -60,6 +60,9 @@ test("ten figures share one download, run only on screen, and leave keys and scr
   // On a slow machine, the scrolling that Space began can cut that of End short.
   await until(() => page.keyboard.press("End").then(() => moves(last)), "the last one runs");
   assert.equal(await moves(first), false);
+
+  await page.locator("replicarium-figure").evaluateAll((figures) => figures.forEach((one) => one.remove()));
+  assert.equal(await page.evaluate(() => globalThis.probe.idle().then(globalThis.probe.awaitsFrame)), false, "a removed figure still runs");
   await close(page);
 });
 

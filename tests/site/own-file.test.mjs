@@ -45,3 +45,26 @@ test("a typed file reaches each copy, and after a failure it is read back, edite
   assert.deepEqual(page.complaints, []);
   await page.context().close();
 });
+
+/** Runs in the page, until a message has moved to the right in three frames in a row. */
+async function watchMessage(host) {
+  const places = [];
+  while (places.length < 4) {
+    await new Promise(requestAnimationFrame);
+    const place = host.shadowRoot.querySelector(".board-messages > *")?.getBoundingClientRect().x;
+    if (!(place > places.at(-1))) {
+      places.length = 0;
+    }
+    places.push(place);
+  }
+  host.dataset.hasMoved = "true";
+}
+
+test("a message travels across the table, frame by frame", async () => {
+  const page = await visit(site.origin);
+  await page.locator("#placeholder").waitFor({ state: "detached" });
+  await page.evaluate(`void (${watchMessage})(document.querySelector("#front"))`);
+  await page.getByTestId("more-draft.txt").click();
+  await page.locator("#front[data-has-moved]").waitFor();
+  await page.context().close();
+});

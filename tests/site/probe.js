@@ -140,6 +140,7 @@
   window.probe = {
     idle,
     settled,
+    awaitsFrame: () => frames.size > 0,
     /** From now on long work advances only by `step`, so that no machine finishes it before the test has looked. */
     holdSlices: () => void (heldSlices ??= []),
     step: () => heldSlices.splice(0).forEach((send) => send()),
