@@ -45,7 +45,7 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Task {
-    /// Find out what this machine has and get what is missing.
+    /// Install the tools now. Other commands install those that they need by themselves.
     Setup,
     /// Build the site quickly, the front page first, and serve it on this machine.
     Serve {
@@ -101,7 +101,7 @@ enum Task {
     },
     /// Test the Wasm build that `serve` makes: in Node and Chrome, and with journeys through the site.
     Test {
-        /// Only this suite.
+        /// Only this suite. A flag in parentheses names the lowest level that includes it.
         suite: Option<Suite>,
         /// Only the tests with this in their names.
         filter: Option<String>,
@@ -140,13 +140,13 @@ enum Task {
         /// The folder with the built site, instead of `dist/`.
         site: Option<PathBuf>,
     },
-    /// Judge the protocol in `examples/student/` as Wasm, in Node. Natively `cargo test -p student` does it.
+    /// Test the protocol in `examples/student/` as Wasm, in Node. To test it natively, run `cargo test -p student`.
     Student {
         /// In headless Chrome instead.
         #[arg(long)]
         chrome: bool,
     },
-    /// Look for inputs that break what reads them, guided by the code that they reach.
+    /// Run coverage-guided fuzzing on the readers of external input.
     Fuzz {
         /// Only the targets with this in their name.
         #[arg(default_value = "")]
@@ -167,7 +167,7 @@ enum Task {
         #[arg(long, conflicts_with_all = ["page", "search"])]
         durability: bool,
     },
-    /// Check format, lints, docs and licences.
+    /// Check format, lints, types, docs and licences. The lints need one particular version of Rust.
     Check {
         /// Only the lints and types of JavaScript.
         #[arg(long)]
@@ -179,7 +179,7 @@ enum Task {
     Animation,
     /// Take the manual's screenshots again, into `docs/pictures/`.
     Screenshots,
-    /// Save screenshots of each view of the built page.
+    /// Save pictures of each view into a folder, to review a change.
     Shots {
         /// The folder to save them in.
         #[arg(long, default_value = "shots")]

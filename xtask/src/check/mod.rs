@@ -65,9 +65,12 @@ fn check_lints(project: &Project, toolchain: &LintToolchain, failed: &mut Vec<&s
 fn check_rust(project: &Project, failed: &mut Vec<&str>) {
     match setup::lint_toolchain() {
         Ok(toolchain) => check_lints(project, &toolchain, failed),
-        Err(error) => note("lints", Err(error), failed),
+        Err(error) => {
+            note("format, lints and docs", Err(error), failed);
+            println!("Format, lints and docs are not checked, so this command will fail. The other checks still run.");
+        }
     }
-    note("Wasm tests", under("Wasm tests", || check_wasm_tests(project)).0, failed);
+    note("wasm-pack's build", under("wasm-pack's build", || check_wasm_tests(project)).0, failed);
     note("licence notices", under("licence notices", || notices::check(project)).0, failed);
     if find("cargo-deny").is_some() {
         let deny = &["deny", "--workspace", "check", "licenses", "bans", "sources"];

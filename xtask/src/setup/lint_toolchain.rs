@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::project::Project;
 use crate::setup::step::{Installer, Step};
-use crate::system::process::{command, output, quietly};
+use crate::system::process::{command, find, output, quietly};
 
 /// Each release of Rust has new warnings, so another version would fail an unchanged checkout.
 const VERSION: &str = "1.95.0";
@@ -88,11 +88,16 @@ impl Step for LintRust {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        vec![Installer::new("rustup", || quietly(command("rustup").args(INSTALL), None))]
+        let by_rustup = |_| Installer::new("rustup", || quietly(command("rustup").args(INSTALL), None));
+        find("rustup").map(by_rustup).into_iter().collect()
     }
 
     fn manual_instructions(&self) -> String {
-        format!("run `rustup {}`, or put Rust {VERSION} with Clippy and rustfmt on the path", INSTALL.join(" "))
+        if find("rustup").is_some() {
+            format!("run `rustup {}`", INSTALL.join(" "))
+        } else {
+            format!("put Rust {VERSION} with Clippy and rustfmt on the path, or install rustup from https://rustup.rs")
+        }
     }
 }
 

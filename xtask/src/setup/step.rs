@@ -88,14 +88,14 @@ fn run_step(step: &dyn Step, number: &str, fallback: Fallback) -> Result<()> {
         Err(reason) => reason,
     };
     println!("installing (usually {}): {missing:#}", step.usual_duration());
-    let mut reasons = vec![format!("at first: {missing:#}")];
+    let mut reasons = vec![format!("{missing:#}")];
     for (index, installer) in step.installers().into_iter().enumerate() {
         if index > 0 {
             if fallback == Fallback::Forbidden {
                 reasons.push(format!("{NO_FALLBACK} forbids the other ways"));
                 break;
             }
-            println!("   next way: {}", installer.name);
+            println!("   trying {} instead", installer.name);
         }
         match (installer.install)().and_then(|()| step.detect()) {
             Ok(found) => {
@@ -103,8 +103,9 @@ fn run_step(step: &dyn Step, number: &str, fallback: Fallback) -> Result<()> {
                 return Ok(());
             }
             Err(reason) => {
-                println!("   {} failed: {reason:#}", installer.name);
-                reasons.push(format!("by {}: {reason:#}", installer.name));
+                let failure = format!("{} failed: {reason:#}", installer.name);
+                println!("   {failure}");
+                reasons.push(failure);
             }
         }
     }
@@ -113,8 +114,8 @@ fn run_step(step: &dyn Step, number: &str, fallback: Fallback) -> Result<()> {
         return Ok(());
     }
     bail!(
-        "step {number} {name} failed after {}\n  {}\n  by hand: {}\n  then start the same command again; \
-         what is done stays done",
+        "step {number} {name} failed after {}\n  {}\n  to get it: {}\n  \
+         Then run the same command again. It keeps what is installed, and resumes an interrupted download.",
         human(start.elapsed()),
         reasons.join("\n  "),
         step.manual_instructions()
@@ -208,7 +209,7 @@ mod tests {
         let error = run_step(&Switch { on: Rc::default(), works: false, without: None }, "[1/1]", Fallback::Allowed)
             .unwrap_err()
             .to_string();
-        for part in ["[1/1] switch", "wishes move nothing", "it is off", "by hand: press harder"] {
+        for part in ["[1/1] switch", "wishes move nothing", "it is off", "to get it: press harder"] {
             assert!(error.contains(part), "{part} is missing in: {error}");
         }
     }

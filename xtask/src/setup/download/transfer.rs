@@ -72,7 +72,7 @@ fn complete(address: &str, file: &mut File) -> Result<()> {
         match recovery(output.status.code(), message) {
             Recovery::Restart if offset > 0 => file.set_len(0)?,
             Recovery::Resume if retries < limit => {
-                progress.print(&format!("   {message}; trying again"));
+                progress.print(&format!("   {message}; retry {} of {limit}", retries + 1));
                 thread::sleep(FIRST_PAUSE * 2_u32.pow(retries));
                 retries += 1;
             }
