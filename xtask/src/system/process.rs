@@ -6,6 +6,7 @@ use std::ffi::{OsStr, OsString};
 use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::LazyLock;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -239,15 +240,27 @@ fn search_path() -> Vec<PathBuf> {
     ];
     let cached = cached.into_iter().filter(|folder| folder.is_dir());
     let path = env::var_os("PATH").unwrap_or_default();
-    // This comes last, because rustup's cargo and rustc in it must not hide another Rust that the user has chosen.
     let installed_by_cargo = project::cargo_home().map(|home| home.join("bin"));
+    let mut own: Vec<PathBuf> = env::split_paths(&path).collect();
+    // rustup's cargo and rustc are in that folder. They replace the user's Rust only if it can't build for Wasm.
+    let place = if has_wasm_target() { own.len() } else { 0 };
+    own.splice(place..place, installed_by_cargo);
     let mut folders = Vec::new();
-    for folder in cached.chain(env::split_paths(&path)).chain(installed_by_cargo) {
+    for folder in cached.chain(own) {
         if !folders.contains(&folder) {
             folders.push(folder);
         }
     }
     folders
+}
+
+/// Whether the `rustc` on the user's own path has the standard library for Wasm.
+fn has_wasm_target() -> bool {
+    static HAS_TARGET: LazyLock<bool> = LazyLock::new(|| {
+        let arguments = ["--print", "target-libdir", "--target", "wasm32-unknown-unknown"];
+        output(Command::new("rustc").args(arguments)).is_some_and(|folder| PathBuf::from(folder).is_dir())
+    });
+    *HAS_TARGET
 }
 
 fn is_set_by_cargo(name: &str) -> bool {
