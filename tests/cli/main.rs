@@ -37,6 +37,7 @@ mod package;
 #[path = "../support/parallel.rs"]
 mod parallel;
 mod programs;
+mod progress;
 mod released;
 mod revisions;
 mod run;

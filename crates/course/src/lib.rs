@@ -20,6 +20,8 @@ mod lesson;
 mod limits;
 mod lint;
 mod parse;
+#[doc(hidden)]
+pub mod progress;
 mod questions;
 mod submission;
 
@@ -50,11 +52,11 @@ pub use lesson::{Details, GoalResult, GoalState, LessonPlan, Pause, Played, Prac
 pub use limits::{ANSWERS_LIMIT, COMMANDS_LIMIT, EXERCISE_SIZE_LIMIT_BYTES, SEEDS_LIMIT, SUBMISSION_SIZE_LIMIT_BYTES};
 pub use lint::findings::Complaint;
 pub use lint::{Lint, Linting, lint};
+pub use progress::course_submission::CourseSubmission;
 pub use questions::answer_key::Deciding;
 pub use questions::guessing::{GUESSES, GUESSING_LIMIT, Guessing};
 pub use questions::streak::Streak;
 pub use replicarium_session::ENGINE_VERSION;
 pub use submission::assignment::assigned_seed;
 pub use submission::code::{code_of, code_overrides};
-pub use submission::whole_course::CourseSubmission;
 pub use submission::{Provenance, SUBMISSION_VERSION, Submission};

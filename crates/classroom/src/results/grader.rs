@@ -131,12 +131,34 @@ impl Grader {
         exact.or_else(|| named.next()).unwrap_or(self.current())
     }
 
+    /// Of a whole course's answers to this exercise, the highest score that the rules accept counts.
     fn file(&self, upload: &Upload, authors: &[Student]) -> Row {
-        self.submission(upload, authors).unwrap_or_else(|error| {
-            let is_out_of_time = matches!(error.downcast_ref(), Some(ExerciseError::OutOfTime));
-            let status = if is_out_of_time { Status::OutOfTime } else { Status::Ungradable };
-            Row { status, ..Row::ungradable(upload.place.path.clone(), format!("{error:#}")) }
-        })
+        let mut best: Option<Row> = None;
+        let rank = |row: &Row| (row.has_passed(), row.status == Status::OutOfTime, row.grade.as_ref().map(share));
+        for answer in self.answers_in(upload) {
+            let row =
+                answer.and_then(|(submission, provenance)| self.submission(upload, &submission, &provenance, authors));
+            let row = row.unwrap_or_else(|error| {
+                let is_out_of_time = matches!(error.downcast_ref(), Some(ExerciseError::OutOfTime));
+                let status = if is_out_of_time { Status::OutOfTime } else { Status::Ungradable };
+                Row { status, ..Row::ungradable(upload.place.path.clone(), format!("{error:#}")) }
+            });
+            if row.has_passed() {
+                return row;
+            }
+            if best.as_ref().is_none_or(|best| rank(&row) > rank(best)) {
+                best = Some(row);
+            }
+        }
+        best.unwrap_or_else(Row::missing)
+    }
+
+    fn answers_in(&self, upload: &Upload) -> Vec<Result<(Submission, Provenance)>> {
+        let Content::Course(course) = &upload.content else { return vec![self.answer_in(upload)] };
+        let Some(name) = course.ids().find(|name| self.has_name(name)) else { return vec![self.answer_in(upload)] };
+        let revision = |revision| self.revision(name, revision);
+        let answers = course.submissions(upload.place.name(), name, &revision);
+        answers.take(ATTEMPTS_LIMIT).map(|answer| Ok(answer?)).collect()
     }
 
     fn answer_in(&self, upload: &Upload) -> Result<(Submission, Provenance)> {
@@ -144,10 +166,7 @@ impl Grader {
         let id = self.id();
         match &upload.content {
             Content::Submission(submission, provenance) => Ok((Submission::clone(submission), provenance.clone())),
-            Content::Course(course) => {
-                let name = course.ids().find(|name| self.has_name(name)).unwrap_or(id);
-                Ok(course.submission(file, self.revision(name, course.revision(name)))?)
-            }
+            Content::Course(course) => Ok(course.submission(file, self.revision(id, None))?),
             Content::Code(code) => {
                 let file = quoted(file);
                 ensure!(
@@ -161,8 +180,13 @@ impl Grader {
         }
     }
 
-    fn submission(&self, upload: &Upload, authors: &[Student]) -> Result<Row> {
-        let (submission, provenance) = &self.answer_in(upload)?;
+    fn submission(
+        &self,
+        upload: &Upload,
+        submission: &Submission,
+        provenance: &Provenance,
+        authors: &[Student],
+    ) -> Result<Row> {
         let exercise = self.revision(&submission.exercise, Some(submission.revision));
         submission.check_belongs(upload.place.name(), exercise)?;
         let mut notes = self.rules.check(exercise, submission, provenance, authors)?;

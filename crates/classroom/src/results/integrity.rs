@@ -43,6 +43,9 @@ impl Rules {
                 "it was made for revision {revision}, and only revision {least} or later counts"
             );
         }
+        if provenance.follows_other_id {
+            notes.push("Another student ID had tried this exercise in the same browser.".to_owned());
+        }
         // The workshop has one variant and counts no tries, because checking the code is part of writing it.
         if exercise.is_workshop_task() && submission.seed == exercise.first_seed {
             return Ok(notes);

@@ -4,6 +4,7 @@ use std::fmt;
 use std::iter::Sum;
 use std::str::FromStr;
 
+use replicarium_course::progress::rescaled;
 use replicarium_engine::text::quoted;
 use serde::{Serialize, Serializer};
 
@@ -20,9 +21,7 @@ impl Points {
 
     /// The same share of another maximum. Rounding never turns partial work into full marks.
     pub fn rescaled(self, from: Self, to: Self) -> Self {
-        let rounded = (self.0 * to.0 + from.0 / 2) / from.0.max(1);
-        let most = to.0.saturating_sub((self.0 < from.0).into());
-        Self(rounded.min(most))
+        Self(rescaled(self.0, from.0, to.0))
     }
 
     pub fn rounded_down(self) -> u32 {

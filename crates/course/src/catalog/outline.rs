@@ -40,6 +40,7 @@ struct Item {
     summary: Option<String>,
     part: Option<String>,
     minutes: Option<u8>,
+    points: Option<u32>,
 }
 
 #[derive(Deserialize)]
@@ -79,7 +80,6 @@ struct EntryForm {
     summary: Option<String>,
     part: Option<String>,
     minutes: Option<Whole<u8, 1, 60>>,
-    #[expect(dead_code, reason = "`Outline::published` writes it for `static/embed/record.js`")]
     computed_points: Option<Natural>,
 }
 
@@ -125,6 +125,13 @@ impl Outline {
     #[must_use]
     pub fn weight(&self, id: &str) -> u32 {
         self.weights.get(id).copied().unwrap_or(1)
+    }
+
+    /// An exercise's weighted points, if this is the file that [`Self::published`] wrote.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn points(&self, id: &str) -> Option<u32> {
+        self.items.iter().find(|item| item.id == id)?.points
     }
 
     /// Whether it describes every exercise in full, so that [`Self::course`] needs none of them.
@@ -282,7 +289,17 @@ impl EntryForm {
         check_id(&field, &self.id)?;
         let kind = self.kind.map(|word| Kind::read(&format!("{field}.kind"), &word)).transpose()?;
         let minutes = self.minutes.map(|minutes| minutes.0);
-        Ok(Item { field, id: self.id, kind, title: self.title, summary: self.summary, part: self.part, minutes })
+        let points = self.computed_points.map(|points| points.0);
+        Ok(Item {
+            field,
+            id: self.id,
+            kind,
+            title: self.title,
+            summary: self.summary,
+            part: self.part,
+            minutes,
+            points,
+        })
     }
 }
 

@@ -16,7 +16,7 @@ impl Streak {
         }
     }
 
-    fn ends_with(&self, exercise: &Exercise, submission: &Submission) -> bool {
+    pub(crate) fn ends_with(&self, exercise: &Exercise, submission: &Submission) -> bool {
         self.last(exercise).is_some_and(|last| (last.seed, &last.answers) == (submission.seed, &submission.answers))
     }
 

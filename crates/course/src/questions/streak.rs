@@ -111,8 +111,13 @@ impl Streak {
     }
 
     /// How many variants of the sequence have been used.
-    fn used(&self) -> u32 {
+    pub(crate) fn used(&self) -> u32 {
         self.start.0.saturating_add(self.answered())
+    }
+
+    /// An empty streak at the same place in the sequence, so that the answered variants never count again.
+    pub(crate) fn without_answers(&self) -> Self {
+        Self { start: Whole(self.used()), answers: Vec::new(), tries: 0, right: false, ..*self }
     }
 
     /// The seed of the variant that counts next, or `None` if no further try counts. `assigned` is the seed that an
@@ -152,11 +157,7 @@ impl Streak {
     /// The streak as an inline TOML table.
     #[must_use]
     pub fn text(&self) -> String {
-        let table = |answers: &Answers| {
-            let entry = |(id, answer): (&String, &String)| format!("{} = {}", toml_string(id), toml_string(answer));
-            format!("{{ {} }}", answers.iter().map(entry).collect::<Vec<_>>().join(", "))
-        };
-        let answers = self.answers.iter().map(table).collect::<Vec<_>>().join(", ");
+        let answers = self.answers.iter().map(answers_text).collect::<Vec<_>>().join(", ");
         let mut text = format!("{{ first_seed = {}, start = {}, answers = [{answers}]", self.first_seed, self.start.0);
         if self.varied {
             text += ", varied = true";
@@ -166,4 +167,10 @@ impl Streak {
         }
         text + " }"
     }
+}
+
+/// The answers to one variant as an inline TOML table.
+pub(crate) fn answers_text(answers: &Answers) -> String {
+    let entry = |(id, answer): (&String, &String)| format!("{} = {}", toml_string(id), toml_string(answer));
+    format!("{{ {} }}", answers.iter().map(entry).collect::<Vec<_>>().join(", "))
 }

@@ -2,7 +2,6 @@
 
 pub(crate) mod assignment;
 pub(crate) mod code;
-pub(crate) mod whole_course;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -62,6 +61,8 @@ pub struct Provenance {
     pub tries: Option<u32>,
     /// The tries that count, of which this one is the last.
     pub streak: Option<Streak>,
+    /// Whether another student ID had tried the exercise in the same browser.
+    pub follows_other_id: bool,
 }
 
 #[derive(Deserialize)]
@@ -79,6 +80,8 @@ struct SubmissionForm {
     revealed: bool,
     tries: Option<Natural>,
     streak: Option<Streak>,
+    #[serde(default)]
+    follows_other_id: bool,
     #[serde(default)]
     set: Vec<String>,
     #[serde(default)]
@@ -158,8 +161,14 @@ impl Submission {
             commands: fields::commands("at", &form.at).map_err(locate)?,
             answers: form.answers,
         };
-        let tries = form.tries.map(|tries| tries.0);
-        Ok((submission, Provenance { student: form.student, is_revealed: form.revealed, tries, streak: form.streak }))
+        let provenance = Provenance {
+            student: form.student,
+            is_revealed: form.revealed,
+            tries: form.tries.map(|tries| tries.0),
+            streak: form.streak,
+            follows_other_id: form.follows_other_id,
+        };
+        Ok((submission, provenance))
     }
 
     /// A one-line warning if it was made with another engine version. It is still graded.
@@ -241,6 +250,9 @@ impl Submission {
         }
         if let Some(streak) = &provenance.streak {
             let _ = writeln!(text, "streak = {}", streak.text());
+        }
+        if provenance.follows_other_id {
+            text.push_str("follows_other_id = true\n");
         }
         if !self.overrides.is_empty() {
             let lines: Vec<String> =

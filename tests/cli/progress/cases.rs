@@ -1,0 +1,97 @@
+//! Single stories of tabs, revisions and student IDs.
+
+use replicarium::exercise::progress::{Assigned, Draft, Learner, StoredProgress};
+
+use super::tab::{KEY, Tab, course, exercise, folder_of, gradebook, read, student};
+use crate::replicarium;
+
+fn notes(name: &str, file: String, options: &[&str]) -> String {
+    let files = folder_of(name, &[("a.toml".to_owned(), file)]);
+    replicarium(&[&["grade", &course(name), &files, "--format", "csv"], options].concat()).out
+}
+
+#[test]
+fn a_platforms_score_follows_the_total_when_an_exercise_is_added() {
+    let mut tab = Tab::default();
+    tab.submit(&exercise("lose-memo", 1), true, 1);
+    let before = [Assigned::new("lose-memo", Some(4))];
+    assert!(tab.progress.mark(&tab.learner, &before).has_passed);
+    let mark = tab.progress.mark(&tab.learner, &[before[0].clone(), Assigned::new("which-gone", Some(4))]);
+    assert_eq!((mark.score, mark.has_passed, mark.is_complete), (0.5, false, false));
+}
+
+#[test]
+fn a_second_id_gets_its_own_answers_and_the_teacher_hears_of_the_first() {
+    let mut tab = Tab::of(student("a"), 1);
+    tab.progress.set_name(&tab.learner, "Student A", 1);
+    tab.submit(&exercise("which-gone", 3), false, 2);
+    tab.submit(&exercise("lose-memo", 3), true, 3);
+    tab.switch_to(student("B"), 4);
+    assert!(tab.submit(&exercise("which-gone", 3), true, 5));
+    assert!(!tab.all_answers().contains("Student A"));
+    let options = ["--assignment-key", KEY, "--first-try"];
+    assert_eq!(gradebook("second-id", &[("a.toml".to_owned(), tab.all_answers())], &options), [["", "", "4", "", "4"]]);
+    let notes = notes("second-id", tab.all_answers(), &options);
+    assert!(notes.contains("Another student ID had tried this exercise in the same browser."), "{notes}");
+    tab.switch_to(student(" A"), 6);
+    assert!(tab.standing("lose-memo").has_passed());
+}
+
+#[test]
+fn practice_outside_an_assignment_stays_saved_but_is_no_first_try() {
+    let mut tab = Tab::default();
+    tab.submit(&exercise("memo-lesson", 3), true, 1);
+    tab.switch_to(student("a"), 2);
+    assert!(tab.standing("memo-lesson").is_answered_elsewhere());
+    assert!(tab.submit(&exercise("memo-lesson", 3), false, 3));
+    assert!(!tab.standing("memo-lesson").has_passed());
+    assert!(notes("outside", tab.all_answers(), &["--assignment-key", KEY]).contains("Submitted on try 2."));
+    tab.switch_to(Learner::new(None, Some("a".to_owned())), 4);
+    assert!(tab.standing("memo-lesson").has_passed());
+}
+
+#[test]
+fn the_answer_to_a_renamed_exercise_is_handed_in_and_noted() {
+    let mut tab = Tab::default();
+    tab.submit(&exercise("old-name", 1), true, 1);
+    tab.submit(&exercise("lose-memo", 1), true, 2);
+    let notes = notes("renamed", tab.all_answers(), &[]);
+    assert!(notes.contains("old-name, which the course doesn't have"), "{notes}");
+}
+
+#[test]
+fn opening_an_exercise_replaces_no_imported_draft() {
+    let mut draft = Draft::default();
+    draft.hints = 2;
+    let mut elsewhere = Tab::default();
+    elsewhere.progress.save_draft(&elsewhere.learner, "lose-memo", draft, false, 10);
+    let mut tab = Tab::default();
+    tab.open(&exercise("lose-memo", 1), 20);
+    tab.progress.import(elsewhere.progress);
+    assert_eq!(tab.standing("lose-memo").draft().map(|draft| draft.hints), Some(2));
+}
+
+#[test]
+fn an_exported_file_survives_an_erasure_but_another_tab_doesnt() {
+    let mut tab = Tab::default();
+    tab.submit(&exercise("lose-memo", 1), true, 1);
+    let before = tab.progress.clone();
+    tab.progress.erase();
+    tab.progress.merge(before.clone());
+    assert!(!tab.progress.has_work());
+    tab.progress.import(read(&before.text()));
+    assert!(tab.standing("lose-memo").has_passed());
+}
+
+#[test]
+fn text_with_any_part_that_would_be_lost_is_not_whole() {
+    let is_whole = |text: &str| StoredProgress::read("a.toml", text).is_ok_and(|stored| stored.is_whole);
+    let with = |fields: &str| format!("progress = 1\n[exercise.a]\nseed = 1\n{fields}");
+    assert!(is_whole(&with("step = 'work'")));
+    let damaged = ["step = 'review'", "step = 'work'\nattempt = '?'", "step = 'work'\nfoo = 1"].map(with);
+    let others =
+        ["", "hello", "progress = 3", "progress = 1\nfoo = 1", "progress = 2\nfoo = 1", "progress = 2\n\u{c}?"];
+    for text in damaged.iter().map(String::as_str).chain(others) {
+        assert!(!is_whole(text), "{text}");
+    }
+}
