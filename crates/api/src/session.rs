@@ -113,8 +113,7 @@ impl Session {
     pub fn from_link(#[wasm_bindgen(unchecked_param_type = "string")] link: &JsValue) -> Result<Session, Error> {
         guarded(|| {
             let address = text(link, "the link")?;
-            let link = address.split_once('#').map_or(address.as_str(), |(_, link)| link);
-            let inner = Inner::from_link(link).map_err(error)?;
+            let inner = Inner::from_link(&address).map_err(error)?;
             Ok(Self { owner: Arc::new(Mutex::new(inner)) })
         })
     }

@@ -6,6 +6,7 @@ use anyhow::Result;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_session::Session;
+use replicarium_session::SharedAddress;
 
 use crate::advance::RunEnd;
 use crate::host::Host;
@@ -45,6 +46,11 @@ impl Input {
     }
 
     pub fn from_link(link: &str) -> Result<Self> {
+        if let Some(SharedAddress::Example(slug)) = SharedAddress::parse(link)
+            && let Some(scenario) = Scenario::by_slug(slug)
+        {
+            return Ok(Self::from_scenario(Arc::clone(scenario)));
+        }
         let session = Session::from_link(link)?;
         let moment = session.now().since(session.start());
         Ok(Self {

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use replicarium_engine::replication::Property;
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Scenario;
+use replicarium_session::SharedAddress;
 
 use crate::action::Button;
 use crate::board::origin::is_before_backup;
-use crate::demo::snippet::TABLE_SUFFIX;
 use crate::run::Run;
 use crate::source::{Source, loaded_stories, varied};
 use replicarium_stage::scene::Topology;
@@ -216,12 +216,13 @@ fn source(sources: Sources<'_>, variation: Option<u64>, seed: Option<u64>) -> Re
         }
         // A whole address from either view will do, too.
         (None, Some(link), None) => {
-            let fragment = link.rsplit('#').next().unwrap_or(link);
-            return match fragment.strip_prefix("/example/") {
-                Some(slug) => source(Sources { slug: Some(slug), link: None, toml: None }, None, None),
-                None => {
-                    Ok(Source::Link(fragment.trim_start_matches("/view/").trim_end_matches(TABLE_SUFFIX).to_owned()))
+            return match SharedAddress::parse(link) {
+                Some(SharedAddress::Example(slug)) => {
+                    source(Sources { slug: Some(slug), link: None, toml: None }, None, None)
                 }
+                Some(SharedAddress::Run(link)) => Ok(Source::Link(link.to_owned())),
+                // Opening it says what is wrong.
+                None => Ok(Source::Link(link.to_owned())),
             };
         }
         _ => {

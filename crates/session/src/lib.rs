@@ -19,5 +19,6 @@ pub use session::{
     Anomaly, BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,
     JudgedHistory, LINK_LIMIT_CHARACTERS, LinkError, Opened, Opening, OpeningError, Run, RunIsFull,
-    STAND_IN_ABOVE_BYTES, Session, StepResult, Stop, StoredBranches, StoredError, Subject, Turn, Visit, command_label,
+    STAND_IN_ABOVE_BYTES, Session, SharedAddress, StepResult, Stop, StoredBranches, StoredError, Subject, Turn, Visit,
+    command_label,
 };

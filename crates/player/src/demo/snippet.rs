@@ -86,7 +86,26 @@ impl Site {
 
 #[cfg(test)]
 mod tests {
+    use replicarium_scenario::Scenario;
+    use replicarium_session::Session;
+
     use super::*;
+
+    #[test]
+    fn every_shared_address_opens_as_a_link() {
+        let session = Session::from_link("#/example/chain").unwrap();
+        assert_eq!(session.scenario(), Scenario::by_slug("chain").unwrap());
+        let link = session.to_link();
+        let runs = [Target::Run, Target::Story, Target::TableStory].map(|target| target(link.clone()));
+        for page in ["https://example.org/", "https://example.org/example/index.html?lab&course=b/c#r3.x"] {
+            let site = Site::new(page);
+            let targets = runs.iter().cloned().chain([Target::Example("chain".to_owned())]);
+            let addresses = targets.flat_map(|target| [site.link(&target), site.frame_address(&target)]);
+            for address in addresses.chain([site.lab_link(&link)]) {
+                assert_eq!(Session::from_link(&address).map(|opened| opened.to_link()), Ok(link.clone()), "{address}");
+            }
+        }
+    }
 
     #[test]
     fn the_figure_is_found_beside_the_page_whatever_its_address_ends_with() {

@@ -124,8 +124,8 @@ fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Result<Source,
     if let Some(bytes) = saved_run?.record().run() {
         return STORIES.get().map(|_| Ok(Source::Saved(bytes)));
     }
-    if let Some(link) = fragment.strip_prefix("#/view/") {
-        return STORIES.get().map(|_| Ok(Source::Link(link.trim_end_matches(TABLE_SUFFIX).to_owned())));
+    if fragment.starts_with("#/view/") {
+        return STORIES.get().map(|_| Ok(Source::Link(fragment.to_owned())));
     }
     let scenario = match fragment.strip_prefix("#/example/") {
         Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),

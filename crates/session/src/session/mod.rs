@@ -1,6 +1,7 @@
 //! A session: a scenario, a seed and a command log. It is the only entry point to the engine for the page, the tests
 //! and all other programs.
 
+mod address;
 mod anomaly;
 mod branches;
 mod description;
@@ -39,6 +40,7 @@ use std::sync::{Arc, OnceLock};
 pub use self::branches::{
     BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, Fork, StoredBranches, Turn, command_label,
 };
+pub use address::SharedAddress;
 pub use anomaly::Anomaly;
 pub use events::{EventIter, EventList, Subject};
 pub use expectations::{ExpectationResult, Fulfilment};

@@ -19,8 +19,10 @@ use self::entry::Entry;
 use self::replay::{CommandSource, Replay, ReplayFailure, Script, Then};
 pub use self::waits::HEADLESS_TITLE;
 pub(crate) use self::waits::Waits;
+use super::SharedAddress;
 use super::link::{PackedCommand, UnpackedLink};
 use super::{LinkError, Run, Session, StoredError};
+use replicarium_engine::text::quoted;
 
 /// A run that is being opened. Each [`Opening::go_on`] does a slice of the work, and it can be dropped at any time. The
 /// resulting session does not depend on how the work was sliced.
@@ -105,6 +107,13 @@ impl Opening {
     ///
     /// If the link is damaged, refers to something unknown, or exceeds a limit.
     pub fn of_link(link: &str) -> Result<Self, LinkError> {
+        let link = match SharedAddress::parse(link).ok_or(LinkError::Format)? {
+            SharedAddress::Run(link) => link,
+            SharedAddress::Example(slug) => {
+                let scenario = Scenario::by_slug(slug).ok_or_else(|| LinkError::Scenario(quoted(slug)))?;
+                return Ok(Self::new(scenario, scenario.seed));
+            }
+        };
         let UnpackedLink { scenario, seed, now, commands, engine } = UnpackedLink::read(link)?;
         let script = Script {
             origin: CommandSource::Link(now),
@@ -277,7 +286,7 @@ impl Session {
         entry.enter()
     }
 
-    /// Opens a link. [`Opening`] does the same incrementally.
+    /// Opens a link, or any address that *Share* makes. [`Opening`] does the same incrementally.
     ///
     /// # Errors
     ///
