@@ -9,6 +9,8 @@ export class Outbox {
   #deliver;
   #onWaiting;
   #messages;
+  /** The IDs of the messages that this page has had. Any other stored message is another tab's. */
+  #ids = new Set();
   #isSending = false;
   #wait = FIRST_WAIT_MS;
   #timer;
@@ -19,12 +21,14 @@ export class Outbox {
     this.#deliver = deliver;
     this.#onWaiting = onWaiting;
     this.#messages = this.#stored();
+    this.#messages.forEach(({ id }) => this.#ids.add(id));
     addEventListener("online", () => this.#send());
   }
 
   /** Takes a message, which has an `id` of its own. The last one of a page is sent at once, since there is no later. */
   add(message, isLast = false) {
     this.#messages.push(message);
+    this.#ids.add(message.id);
     this.#store();
     if (isLast) {
       this.#deliver(message, true).catch(() => {});
@@ -73,8 +77,9 @@ export class Outbox {
   }
 
   #store() {
+    const others = this.#stored().filter(({ id }) => !this.#ids.has(id));
     try {
-      localStorage.setItem(this.#key, JSON.stringify(this.#messages));
+      localStorage.setItem(this.#key, JSON.stringify([...others, ...this.#messages]));
     } catch {
       // A browser may refuse its storage; then the messages live as long as this page.
     }

@@ -62,6 +62,11 @@ pub(crate) fn now_ms() -> f64 {
     window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
 }
 
+/// Milliseconds since 1970.
+pub(crate) fn date_ms() -> f64 {
+    window().map_or(0.0, |_| js_sys::Date::now())
+}
+
 /// A random number from 0 up to 1.
 pub(crate) fn random() -> f64 {
     window().map_or(0.0, |_| js_sys::Math::random())

@@ -1,14 +1,53 @@
 //! Which runs the lab keeps in the browser. Unreadable runs don't count towards the limit, and only the user deletes them.
 
+use std::cell::{Cell, RefCell};
+
 pub(crate) use replicarium_player::view::run_store::{Entry, new_id};
 use replicarium_player::view::run_store::{Error, RUNS_LIMIT, RunStore};
 use replicarium_session::StoredBranches;
 
+use crate::browser::tab;
+
 pub(crate) const STORE: RunStore = RunStore::LAB;
 
-/// Saves a run, replacing its previous version, and evicts old runs.
-pub(crate) async fn keep(entry: &Entry, bytes: &[u8]) -> Result<(), Error> {
-    STORE.put(entry, Some(bytes)).await?;
+/// The entry that a tab's runs are saved in. Another tab may have opened the same one.
+pub(crate) struct Slot {
+    id: RefCell<String>,
+    /// An entry from after this time was written by another tab.
+    known_at_ms: Cell<f64>,
+}
+
+impl Slot {
+    pub(crate) fn new(id: String, known_at_ms: f64) -> Self {
+        Self { id: RefCell::new(id), known_at_ms: Cell::new(known_at_ms) }
+    }
+
+    pub(crate) fn id(&self) -> String {
+        self.id.borrow().clone()
+    }
+
+    /// Moves to a new entry if another tab has saved other work in this one.
+    async fn leave_if_taken(&self, bytes: &[u8]) -> Result<(), Error> {
+        let entries = STORE.list().await?;
+        let id = self.id();
+        let is_newer = entries.iter().any(|entry| entry.id == id && entry.at_ms > self.known_at_ms.get());
+        if is_newer && STORE.load(&id).await?.is_some_and(|stored| stored != bytes) && self.id() == id {
+            self.id.replace(new_id());
+            if tab::run_id() == Some(id) {
+                tab::remember(&self.id());
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Saves a run in place of this tab's previous version of it, and evicts old runs.
+pub(crate) async fn keep(slot: &Slot, title: String, branches: u32, bytes: &[u8]) -> Result<(), Error> {
+    slot.leave_if_taken(bytes).await?;
+    let at_ms = js_sys::Date::now();
+    slot.known_at_ms.set(at_ms);
+    tab::remember_saved_at(at_ms);
+    STORE.put(&Entry { id: slot.id(), title, branches, at_ms, is_unreadable: false }, Some(bytes)).await?;
     for old in STORE.list().await?.into_iter().filter(|entry| !entry.is_unreadable).skip(RUNS_LIMIT) {
         if STORE.load(&old.id).await?.is_some_and(|bytes| StoredBranches::read(&bytes).is_ok()) {
             STORE.forget(&old.id).await?;

@@ -8,6 +8,7 @@ use crate::browser::dom;
 const RUN: &str = replicarium_stage::handover::LAB_RUN_KEY;
 const VIEW_SETTINGS: &str = "replicarium-look";
 const RUNS: &str = "replicarium-runs";
+const SAVED_AT: &str = "replicarium-saved-at";
 const WATCHED: &str = "replicarium-watched";
 /// The largest run to keep in session storage, whose quota is a few megabytes.
 const RUNS_LIMIT_BYTES: usize = 1 << 20;
@@ -20,6 +21,15 @@ pub(crate) fn run_id() -> Option<String> {
 /// Remembers the run of this tab.
 pub(crate) fn remember(id: &str) {
     keep(RUN, id);
+}
+
+/// When this tab last wrote its run to the database, in milliseconds since 1970.
+pub(crate) fn saved_at_ms() -> Option<f64> {
+    storage()?.get_item(SAVED_AT).ok()??.parse().ok()
+}
+
+pub(crate) fn remember_saved_at(at_ms: f64) -> Option<()> {
+    storage()?.set_item(SAVED_AT, &at_ms.to_string()).ok()
 }
 
 /// Stores the runs themselves, unless they are large. This is synchronous, whereas a reload may interrupt a write to

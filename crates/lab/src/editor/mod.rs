@@ -18,6 +18,7 @@ mod texts;
 mod tries;
 mod work;
 
+use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use replicarium_course::{Exercise, Field, Kind, Lint, Manuscript};
 use replicarium_engine::sim::Content;
@@ -71,6 +72,8 @@ pub(crate) enum Message {
     Chosen(Vec<web_sys::File>),
     Read(String, Result<Vec<u8>, String>),
     Restore,
+    /// Another tab has changed what the browser stores.
+    Stored,
     /// Typing has paused.
     Paused,
     Slice,
@@ -102,6 +105,9 @@ pub(crate) struct Editor {
     status: Option<Notice>,
     pause: Option<Timeout>,
     next: Option<slice::Next>,
+    /// What the browser held when this tab last read or wrote the draft.
+    stored: Option<Draft>,
+    _storage: Option<EventListener>,
 }
 
 impl Component for Editor {
@@ -111,8 +117,14 @@ impl Component for Editor {
     fn create(ctx: &Context<Self>) -> Self {
         let stored = Draft::stored();
         let is_new = stored.is_none();
+        let link = ctx.link().clone();
+        let listen = |window: web_sys::Window| {
+            EventListener::new(&window, "storage", move |_| link.send_message(Message::Stored))
+        };
         let mut editor = Self {
-            draft: stored.unwrap_or_else(Draft::new),
+            draft: stored.clone().unwrap_or_else(Draft::new),
+            stored,
+            _storage: dom::window().map(listen),
             before: None,
             taken: None,
             reading: Reading::default(),
@@ -173,6 +185,7 @@ impl Component for Editor {
                     self.replace(ctx, before, "Restored the previous draft.".to_owned());
                 }
             }
+            Message::Stored => return self.follow_other_tab(ctx),
             Message::Paused => self.read(ctx),
             Message::Slice => return self.slice(ctx),
             Message::Audit => self.begin(ctx, |exercise, _| Work::audit(&exercise)),
@@ -253,14 +266,29 @@ impl Editor {
         self.changed(ctx);
     }
 
+    /// Shows the draft that another tab has stored, which the next key here would otherwise overwrite.
+    fn follow_other_tab(&mut self, ctx: &Context<Self>) -> bool {
+        let Some(draft) = Draft::stored().filter(|draft| self.stored.as_ref() != Some(draft)) else { return false };
+        self.stored = Some(draft.clone());
+        let own = core::mem::replace(&mut self.draft, draft);
+        self.before.get_or_insert(own);
+        self.show_other_draft(ctx, "You changed the draft in another tab, so it has changed here too.".to_owned());
+        true
+    }
+
     fn replace(&mut self, ctx: &Context<Self>, draft: Draft, status: String) {
         self.before = Some(core::mem::replace(&mut self.draft, draft));
+        self.show_other_draft(ctx, status);
+        self.changed(ctx);
+    }
+
+    fn show_other_draft(&mut self, ctx: &Context<Self>, status: String) {
         self.taken = None;
         self.kept = AuditResults::new();
         self.near = Vec::new();
         self.lint = None;
         self.is_checked = false;
-        self.changed(ctx);
+        self.is_changed = true;
         self.read(ctx);
         self.status = Some(Notice::info(status));
     }
@@ -283,6 +311,7 @@ impl Editor {
     fn changed(&mut self, ctx: &Context<Self>) {
         self.is_changed = true;
         if self.draft.store() {
+            self.stored = Draft::stored();
             persistence::request();
         } else {
             self.status =

@@ -5,14 +5,16 @@
 pub(crate) mod dialog;
 mod view_settings;
 
+use std::rc::Rc;
+
 use replicarium_engine::sim::Content;
 use replicarium_session::{Branches, StoredBranches};
 
 pub(crate) use self::view_settings::ViewSettings;
 use crate::act::course::CourseAct;
 use crate::act::{Act, BranchAct, Dialog, FilePreview, SavedRunList, SavedRunsAct, UnreadableRun};
-use crate::browser::saved_runs::{self as storage, Entry, STORE};
-use crate::browser::tab;
+use crate::browser::saved_runs::{self as storage, STORE, Slot};
+use crate::browser::{dom, tab};
 use crate::effect::{Effect, Effects, OpenRequest, Task, Timer, Toast};
 use crate::opening::reason;
 use crate::runs::{ROOT_BRANCH_NAME, Runs, default_run};
@@ -21,15 +23,15 @@ use crate::runs::{ROOT_BRANCH_NAME, Runs, default_run};
 const SAVE_DELAY_MS: u32 = 150;
 
 pub(crate) struct SavedRuns {
-    /// The ID of the current runs in the browser's storage.
-    id: String,
+    /// The place of the current runs in the browser's storage.
+    slot: Rc<Slot>,
     /// Whether a save has failed, so that the error is reported only once.
     has_failed: bool,
 }
 
 impl SavedRuns {
     pub(crate) fn new(id: String) -> Self {
-        Self { id, has_failed: false }
+        Self { slot: Rc::new(Slot::new(id, tab::saved_at_ms().unwrap_or(0.0))), has_failed: false }
     }
 
     pub(crate) fn update(&mut self, act: SavedRunsAct, runs: &Runs, dialog: Option<&Dialog>, out: &mut Effects) {
@@ -43,9 +45,16 @@ impl SavedRuns {
                 self.has_failed = true;
             }
             SavedRunsAct::Show => {
-                self.save(runs, out);
+                let saving = if runs.is_attempt() { None } else { self.store(runs.branches()) };
+                let slot = Rc::clone(&self.slot);
                 out.send(Act::Open(Dialog::Runs(SavedRunList::Loading)));
-                out.spawn(list(self.id.clone()));
+                out.spawn(async move {
+                    // The list must have the present run.
+                    if let Some(Task::Spawn(saving)) = saving {
+                        saving.await;
+                    }
+                    list(slot.id()).await
+                });
             }
             SavedRunsAct::Listed(list) => {
                 if matches!(dialog, Some(Dialog::Runs(_))) {
@@ -64,7 +73,7 @@ impl SavedRuns {
             }),
             SavedRunsAct::Opened { id, branches } => {
                 self.save(runs, out);
-                self.id = id;
+                self.slot = Rc::new(Slot::new(id, dom::date_ms()));
                 out.push(Effect::HideDialog);
                 out.send(Act::Branch(BranchAct::ReplaceAll(branches)));
             }
@@ -100,15 +109,14 @@ impl SavedRuns {
             tab::remember_watched(session.now().since(session.start()));
             return None;
         }
-        let id = self.id.clone();
+        let slot = Rc::clone(&self.slot);
         let title = session.scenario().title.clone();
         let branches = u32::try_from(runs.list().len()).unwrap_or(u32::MAX);
         let bytes = runs.to_bytes();
-        tab::remember(&id);
+        tab::remember(&slot.id());
         tab::remember_runs(&bytes);
         Some(Task::Spawn(Box::pin(async move {
-            let entry = Entry { id, title, branches, at_ms: js_sys::Date::now(), is_unreadable: false };
-            let error = storage::keep(&entry, &bytes).await.err()?;
+            let error = storage::keep(&slot, title, branches, &bytes).await.err()?;
             Some(Act::SavedRuns(SavedRunsAct::Failed(error.to_string())))
         })))
     }

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use gloo::events::EventListener;
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::counted;
@@ -32,6 +33,8 @@ pub(super) enum Message {
     /// Edits the demo with this index among the others.
     Switch(usize),
     Undo,
+    /// Another tab has changed the steps of a demo.
+    Stored,
 }
 
 pub(super) struct Editor {
@@ -49,6 +52,7 @@ pub(super) struct Editor {
     main_control: NodeRef,
     /// Whether the focused control has disappeared.
     needs_focus: bool,
+    _storage: Option<EventListener>,
 }
 
 impl Component for Editor {
@@ -69,17 +73,27 @@ impl Component for Editor {
             before_removal: None,
             main_control: NodeRef::default(),
             needs_focus: true,
+            _storage: storage::listen(ctx.link().callback(|()| Message::Stored)),
         }
     }
 
     fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         let session = &ctx.props().run.session;
         let before_removal = self.before_removal.take();
-        self.needs_focus = !matches!(message, Message::Type(_) | Message::Title(_) | Message::Edit(..));
+        self.needs_focus =
+            !matches!(message, Message::Type(_) | Message::Title(_) | Message::Edit(..) | Message::Stored);
         self.status.clear();
         match message {
             Message::Type(text) => {
                 self.new_text = Some(text);
+                return true;
+            }
+            // The next change here would otherwise overwrite that tab's steps.
+            Message::Stored => {
+                let Loaded { own, others, warning } = storage::load(session);
+                Stored { slot: self.slot, draft: self.draft } = own;
+                self.others = others;
+                self.warning = warning;
                 return true;
             }
             Message::Open(page) => {

@@ -3,13 +3,16 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+use gloo::events::EventListener;
 use replicarium_scenario::{Scenario, StoryStep};
 use replicarium_session::Session;
 use web_sys::Storage;
+use yew::Callback;
 
 use crate::demo::draft::Draft;
 use crate::demo::fingerprint::{Fingerprints, checksum};
 
+const KEY_PREFIX: &str = "replicarium-demo-";
 const UNSAVED_WARNING: &str =
     "This browser can't store your steps, so a reload would lose them. Save the file under Share.";
 const UNREADABLE_WARNING: &str =
@@ -39,7 +42,7 @@ fn storage() -> Option<Storage> {
 }
 
 fn key(scenario: &Scenario, slot: usize) -> String {
-    let first = format!("replicarium-demo-{:08x}", checksum(&scenario.source));
+    let first = format!("{KEY_PREFIX}{:08x}", checksum(&scenario.source));
     if slot == 0 { first } else { format!("{first}-{slot}") }
 }
 
@@ -84,6 +87,17 @@ pub(super) fn load(session: &Session) -> Loaded {
         others: others.filter(|other| !other.draft.steps.is_empty()).collect(),
         warning,
     }
+}
+
+/// Reports each change that another tab makes to a draft.
+pub(super) fn listen(changed: Callback<()>) -> Option<EventListener> {
+    let window = web_sys::window()?;
+    Some(EventListener::new(&window, "storage", move |event| {
+        let key = js_sys::Reflect::get(event, &"key".into()).ok().and_then(|key| key.as_string());
+        if key.is_some_and(|key| key.starts_with(KEY_PREFIX)) {
+            changed.emit(());
+        }
+    }))
 }
 
 /// Returns a warning if the draft will not survive a reload.
