@@ -12,12 +12,14 @@
   let page = null;
   /** Counts how often the assignment was begun: what belongs to an earlier time means nothing any more. */
   let beginnings = 0;
-  /** Settles when the record has read the last state that the platform gave. */
+  /** Settles when the record has the mark of the last state that the platform gave. */
   let starting;
   /** Settles when `state` holds every change so far. */
   let saving = Promise.resolve();
-  /** Whether the platform gave a state that the record has not read yet. */
+  /** Whether the platform gave a state whose mark the page has not reported yet. */
   let isRestoring = false;
+  /** Ends the wait for a page that is being replaced. */
+  let onRestart = () => {};
 
   const scripts = Promise.all([import("./launch.js"), import("./record.js")]);
 
@@ -26,7 +28,7 @@
     beginnings += 1;
     const [from, present] = [state, beginnings];
     const [{ SITE, notice, show }, { Record }] = await scripts;
-    const next = await Record.of(SITE, { keepsSubmissions: true });
+    const next = await Record.of(SITE, { keepsAnswers: true });
     const isRead = await next.resume(from);
     if (present !== beginnings) {
       return;
@@ -34,11 +36,14 @@
     notice(isRead ? "" : "Your saved progress can't be read, so you are starting over.", "resume");
     page?.remove();
     record = next;
-    isRestoring = false;
+    let onReport;
+    const reported = new Promise((resolve) => { onReport = resolve; });
     page = show(record, {
       student: record.anonymousId,
       isAnonymous: true,
       onChange() {
+        isRestoring &&= present !== beginnings;
+        onReport();
         saving = saving.then(async () => {
           const text = await next.text(STATE_LIMIT);
           if (present === beginnings && text !== null) {
@@ -47,6 +52,10 @@
         }).catch((error) => notice(`Your progress could not be saved (${error.message}).`, "save"));
       },
     });
+    // Only the page can work out the mark of a state.
+    if (from) {
+      await Promise.race([reported, new Promise((resolve) => { onRestart = resolve; })]);
+    }
   }
 
   const calls = {
@@ -75,6 +84,7 @@
   };
 
   function start() {
+    onRestart();
     starting = begin().catch((error) => { document.getElementById("notice").textContent = `This assignment can't start. ${error.message}`; });
   }
 

@@ -1,6 +1,6 @@
 // What the pages have in common that platforms open: they show the assignment, and say what goes wrong.
 
-import { lastOpened } from "./progress.js";
+import { SEPARATOR } from "./record.js";
 import { embed } from "./replicarium.js";
 
 /** Where the page itself is. It names the file, because Moodle answers 404 for a folder. */
@@ -26,40 +26,40 @@ export function notice(text, topic = "page") {
 /** Shows the exercise of an assignment, or the map if there are several, and has the record follow what is done. */
 export function show(record, { student, isAnonymous = false, onChange, onResult }) {
   const [first, ...others] = record.exercises;
-  /** Progress that the record has not taken yet, so that no report has it without the score that it earned. */
+  /** A report that the record has not taken yet, so that the platform hears of a result before the mark that it led to. */
   let pending = null;
-  const takeProgress = () => {
-    const isNew = pending !== null;
-    if (isNew) {
-      record.progress = pending;
-      pending = null;
-    }
-    return isNew;
+  const takeReport = () => {
+    const detail = pending;
+    pending = null;
+    return detail !== null && record.take(detail.report, detail.shorten);
   };
   const page = embed(document.getElementById("page"), {
     site: SITE,
     exercise: others.length ? null : first,
     state: record.progress,
-    onProgress({ state }) {
-      pending = state;
-      const open = lastOpened(state);
-      const counts = open === null || record.exercises.includes(open);
-      notice(counts ? "" : "This exercise is not part of your assignment, so it doesn't count toward your score.", "unassigned");
-      // The page reports progress just before the result that caused it. Its reply to a command comes after both.
-      page.result().catch(() => {}).then(() => takeProgress() && onChange());
-    },
     onResult(result) {
-      const hasProgress = takeProgress();
-      const counts = record.take(result);
-      if (counts) {
-        onResult?.(result);
-      }
-      if (counts || hasProgress) {
+      const isNew = takeReport();
+      onResult?.(result);
+      if (isNew) {
         onChange();
       }
     },
     onProblem: notice,
   });
+  // `crates/lab/src/course/platform.rs` reads the attribute, and sends the reports.
+  page.frame.dataset.exercises = record.named.join(",");
+  page.frame.addEventListener("replicarium-report", ({ detail: { json, shorten } }) => {
+    const report = JSON.parse(json);
+    pending = { report, shorten };
+    notice(report.isUnassignedOpen ? "This exercise is not part of your assignment, so it doesn't count toward your score." : "", "unassigned");
+    // The page reports just before it sends the result. Its reply to a command comes after both.
+    page.result().catch(() => {}).then(() => takeReport() && onChange());
+  });
+  record.onCopy = (copy) => {
+    const { contentWindow } = page.frame;
+    contentWindow.name += SEPARATOR + copy;
+    contentWindow.dispatchEvent(new Event("storage"));
+  };
   // `workshop/student.js` reads it. In the frame's address it could end up in shared links.
   page.frame.dataset.student = student ?? "";
   page.frame.toggleAttribute("data-anonymous", isAnonymous);

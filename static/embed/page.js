@@ -1,7 +1,7 @@
 // The page's side of the protocol with an embedding page: docs/teaching/embedding.md describes it. The page loads this
 // script only in a frame. It knows the page by its address, by four events, and by nothing else.
 
-import { NOTHING_DONE, standings } from "./progress.js";
+import { BEGINNING, NOTHING_DONE, lastOpened, standings } from "./progress.js";
 
 const PROTOCOL = "replicarium/1";
 const COMMANDS = ["listen", "open", "result", "theme"];
@@ -37,13 +37,12 @@ function tell(message) {
 }
 
 function progress(text) {
-  const last = /^last = (".*")$/m.exec(text);
-  return { event: "progress", exercise: last ? JSON.parse(last[1]) : null, exercises: standings(text), state: text };
+  return { event: "progress", exercise: lastOpened(text), exercises: standings(text), state: text };
 }
 
 /** The progress up to now, from where the page keeps it. */
 function kept() {
-  if (window.name.startsWith(NOTHING_DONE)) {
+  if (window.name.startsWith(BEGINNING)) {
     return window.name;
   }
   try {

@@ -1,38 +1,35 @@
-// What a platform is told of a learner: how much of an assignment is done, and how well; and the text by which the
-// platform lets her go on where she was, on any machine.
+// What a platform stores for a learner: the mark, and the text from which to continue on any machine. The page decides
+// both, in `crates/course/src/progress/`. This script only carries them.
 
-import { NOTHING_DONE, merged, shortened, standings } from "./progress.js";
+import { NOTHING_DONE } from "./progress.js";
 
-/** With what a saved text begins: a later version of this script may write it otherwise. */
-const MARK = "r1:";
+/** With what a saved text begins. `r1:` had the scores beside the progress. */
+const MARK = "r2:";
+const READABLE = /^r[12]:/;
+/** Joins copies of the progress, which the page then merges. */
+export const SEPARATOR = "\n\f";
+const NO_MARK = { score: 0, isComplete: false, hasPassed: false };
+/** A platform stores the score with four decimals. */
+const ROUNDING = 0.000_1;
 
-/**
- * The short names of the exercises of an assignment: those that the address names, as in `?exercises=one-copy,lose-an-ok`,
- * or else all of the site, in the order of its map.
- */
-export const assigned = async (site) => (await assignment(site)).ids;
-
-/**
- * The same names, and the weighted points of each if the site is that of a teacher's course.
- * @param {URL} site
- * @returns {Promise<{ ids: string[], points: number[] }>}
- */
-async function assignment(site) {
-  const named = new URLSearchParams(location.search).get("exercises")?.split(",").filter(Boolean);
-  if (named?.length) {
-    return { ids: named, points: [] };
-  }
+/** The short names of all exercises of the site, in the order of its map. */
+async function listed(site) {
   const answer = await fetch(new URL("exercises/course.toml", site));
   if (!answer.ok) {
     throw new Error("The list of exercises could not be loaded.");
   }
-  const map = await answer.text();
-  const ids = Array.from(map.matchAll(/^id = "([a-z0-9-]+)"$/gm), ([, id]) => id);
+  const ids = Array.from((await answer.text()).matchAll(/^id = "([a-z0-9-]+)"$/gm), ([, id]) => id);
   if (!ids.length) {
     throw new Error("The course has no exercises.");
   }
-  return { ids, points: Array.from(map.matchAll(/^computed_points = (\d+)$/gm), ([, points]) => Number(points)) };
+  return ids;
 }
+
+const higher = (one, other) => ({
+  score: Math.max(one.score, other.score),
+  isComplete: one.isComplete || other.isComplete,
+  hasPassed: one.hasPassed || other.hasPassed,
+});
 
 async function through(transform, bytes) {
   const stream = new Blob([bytes]).stream().pipeThrough(transform);
@@ -51,28 +48,33 @@ async function unpacked(text) {
 
 /** A learner's work on the exercises of an assignment. */
 export class Record {
-  /** The share of the points in the best try at each exercise, from 0 to 1. */
-  #best = {};
-  /** What the platform had on record before. */
-  #before = { score: 0, isComplete: false, hasPassed: false };
   #progress = NOTHING_DONE;
-  /** The best submission of each exercise, as `{ share, text }`; `null` if the platform doesn't need them saved. */
-  #submissions;
-  /** How much each exercise counts, by its short name. */
-  #weights;
-  /** Stands in for the student's ID on a platform that gives none. It is saved with the submissions. */
+  /** The page's latest report; `null` until its first. */
+  #report = null;
+  /** The page's function that shortens a text of progress. */
+  #shorten = () => undefined;
+  /** The mark that the platform has, which holds until the page reports. */
+  #before = NO_MARK;
+  /** The highest score that the saved text accounts for; `null` without such a text. */
+  #savedScore = null;
+  /** A mark whose work was lost, which the student keeps. */
+  #floor = NO_MARK;
+  #keepsAnswers;
+  /** Stands in for the student's ID on a platform that gives none. */
   anonymousId = crypto.getRandomValues(new Uint32Array(2)).join("-");
+  /** Called with another copy of the progress, which the page must merge. */
+  onCopy = () => {};
 
-  /** An empty record of the site's assignment. */
+  /** An empty record of the exercises that the address names, as in `?exercises=one-copy,lose-an-ok`, or else of all. */
   static async of(site, options = {}) {
-    const { ids, points } = await assignment(site);
-    return new Record(ids, { ...options, points });
+    const named = new URLSearchParams(location.search).get("exercises")?.split(",").filter(Boolean) ?? [];
+    return new Record(named.length ? named : await listed(site), { ...options, named });
   }
 
-  constructor(exercises, { keepsSubmissions = false, points = [] } = {}) {
-    this.#weights = new Map(exercises.map((id, index) => [id, points[index] ?? 1]));
+  constructor(exercises, { keepsAnswers = false, named = exercises } = {}) {
     this.exercises = exercises;
-    this.#submissions = keepsSubmissions ? {} : null;
+    this.named = named;
+    this.#keepsAnswers = keepsAnswers;
   }
 
   /** Adds what a saved text holds to what is there; tells whether the text could be read. */
@@ -80,28 +82,27 @@ export class Record {
     if (!text) {
       return true;
     }
-    try {
-      if (!text.startsWith(MARK)) {
-        return false;
-      }
-      const { best, progress, submissions = {}, anonymousId = this.anonymousId } = await unpacked(text);
-      this.anonymousId = anonymousId;
-      this.#progress = merged(this.#progress, progress);
-      for (const [exercise, share] of Object.entries(best)) {
-        this.#improve(exercise, share);
-      }
-      for (const [exercise, submission] of Object.entries(submissions)) {
-        this.#keep(exercise, submission);
-      }
-      return true;
-    } catch {
+    const saved = READABLE.test(text) && (await unpacked(text).catch(() => null));
+    if (typeof saved?.progress !== "string") {
       return false;
     }
+    const { progress, best, submissions, mark = NO_MARK, floor = NO_MARK, anonymousId = this.anonymousId } = saved;
+    this.anonymousId = anonymousId;
+    this.#before = higher(this.#before, mark);
+    this.#floor = higher(this.#floor, floor);
+    this.#savedScore = Math.max(mark.score, ...Object.values(best ?? {}));
+    const copy = best ? progress + SEPARATOR + JSON.stringify({ best, submissions }) : progress;
+    this.#progress = this.#progress === NOTHING_DONE ? copy : this.#progress + SEPARATOR + copy;
+    this.onCopy(copy);
+    return true;
   }
 
-  /** What the platform has on record, which never gets worse, whatever becomes of the saved text. */
+  /** Takes the mark that the platform has. Unless the saved text accounts for it, it never gets worse. */
   startFrom(before) {
     this.#before = before;
+    if (this.#savedScore === null || before.score > this.#savedScore + ROUNDING) {
+      this.#floor = higher(this.#floor, before);
+    }
   }
 
   /** The progress as text, for the page. */
@@ -109,93 +110,84 @@ export class Record {
     return this.#progress;
   }
 
-  /** Takes the progress that the page tells. What was solved before stays solved. */
-  set progress(text) {
-    this.#progress = merged(text, this.#progress);
-  }
-
-  /**
-   * Takes a result of the page, and returns whether it counts. A worse try than an earlier one changes nothing. Where only the
-   * first answer counts, the page sends a second result only after the student has erased the progress.
-   * @param {{ exercise: string, score: number, maximum: number, submission: ?string, final: boolean }} result
-   * @returns {boolean}
-   */
-  take({ exercise, score, maximum, submission, final }) {
-    if (final && exercise in this.#best) {
-      return false;
+  /** Takes a report of the page, and returns whether anything is new in it. */
+  take(report, shorten) {
+    const isNew = JSON.stringify(report) !== JSON.stringify(this.#report);
+    if (report.progress === null) {
+      this.#floor = higher(this.#floor, this.#before);
     }
-    const share = maximum > 0 ? score / maximum : 0;
-    this.#improve(exercise, share);
-    this.#keep(exercise, { share, text: submission });
-    return true;
+    this.#progress = report.progress ?? this.#progress;
+    this.#report = report;
+    this.#shorten = report.progress === null ? () => undefined : shorten;
+    return isNew;
   }
 
-  #keep(exercise, submission) {
-    if (this.#submissions && submission.text && submission.share >= (this.#submissions[exercise]?.share ?? 0)) {
-      this.#submissions[exercise] = submission;
-    }
+  get hasReport() {
+    return this.#report !== null;
   }
 
-  /** The text of the best submission of each exercise. */
+  get #mark() {
+    return higher(this.#report ?? this.#before, this.#floor);
+  }
+
+  /** The text of the submission that gives each exercise its mark. */
   get submissions() {
-    return Object.values(this.#submissions ?? {}).map(({ text }) => text);
+    return this.#report?.submissions ?? [];
   }
 
   /** @returns {{ [exercise: string]: number }} The number of tries at each exercise, on all variants. */
   get tries() {
-    const known = standings(this.#progress);
-    return Object.fromEntries(this.exercises.map((id) => [id, known[id]?.tries ?? 0]));
+    return Object.fromEntries(this.exercises.map((id) => [id, this.#report?.tries[id] ?? 0]));
   }
 
-  /** Whether every exercise has a result. A lesson is done a moment before it has one. */
-  get isGraded() {
-    return this.exercises.every((id) => id in this.#best);
-  }
-
-  #improve(exercise, share) {
-    this.#best[exercise] = Math.max(this.#best[exercise] ?? 0, share);
-  }
-
-  /** The weighted mean over all exercises, from 0 to 1. */
+  /** From 0 to 1. */
   get score() {
-    const sum = this.exercises.reduce((sum, id) => sum + this.#weights.get(id) * (this.#best[id] ?? 0), 0);
-    const maximum = this.exercises.reduce((sum, id) => sum + this.#weights.get(id), 0);
-    return Math.max(this.#before.score, sum / maximum);
+    return this.#mark.score;
   }
 
   /** The share of the exercises that are done, from 0 to 1. */
   get share() {
-    return this.exercises.filter((id) => this.isDone(id)).length / this.exercises.length;
+    return (this.#report?.done.length ?? 0) / this.exercises.length;
   }
 
   /** Whether an exercise is done. */
   isDone(exercise) {
-    return standings(this.#progress)[exercise]?.done === true;
+    return this.#report?.done.includes(exercise) ?? false;
   }
 
-  /** Whether every exercise is done and graded. A platform may keep the score that comes with the completion. */
   get isComplete() {
-    return this.#before.isComplete || (this.share === 1 && this.isGraded);
+    return this.#mark.isComplete;
   }
 
-  /** Whether every exercise that counts got all its points. */
   get hasPassed() {
-    return this.#before.hasPassed || this.exercises.every((id) => this.#best[id] === 1 || this.#weights.get(id) === 0);
+    return this.#mark.hasPassed;
   }
 
   /**
-   * The text from which to go on, in at most so many characters. Where the place is too small for all of it, what was done
-   * to the clusters is left out first. If even that does not help there is none. Submissions don't count towards the
-   * limit and are never left out, because they are the evidence for the score.
+   * The text from which to continue, in at most so many characters. Where there is too little room, the page leaves out as
+   * little as it can. If even that does not help there is none, unless the record keeps its answers at any length.
    */
   async text(limit) {
-    for (const progress of shortened(this.#progress)) {
-      const text = await packed({ best: this.#best, progress });
-      if (text.length <= limit) {
-        return this.#submissions ? packed({ best: this.#best, progress, submissions: this.#submissions, anonymousId: this.anonymousId }) : text;
+    const [progress, shorten] = [this.#progress, this.#shorten];
+    const rest = { mark: this.#mark, ...(this.#floor.score > 0 && { floor: this.#floor }), ...(this.#keepsAnswers && { anonymousId: this.anonymousId }) };
+    const whole = await packed({ progress, ...rest });
+    if (whole.length <= limit) {
+      return whole;
+    }
+    // Finds the fewest steps after which the text fits, or after which there is no shorter one.
+    let [low, high] = [0, 2 ** 16];
+    let [fitting, shortest] = [null, whole];
+    while (high - low > 1) {
+      const steps = (low + high) / 2;
+      const short = shorten(progress, steps, this.#keepsAnswers);
+      const text = short === undefined ? null : await packed({ progress: short, ...rest });
+      if (text !== null && text.length > limit) {
+        [low, shortest] = [steps, text];
+      } else {
+        [high, fitting] = [steps, text ?? fitting];
       }
     }
-    return null;
+    return fitting ?? (this.#keepsAnswers ? shortest : null);
   }
 }
 

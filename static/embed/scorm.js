@@ -62,7 +62,7 @@ const VERSIONS = [
         "cmi.score.raw": percent(record.score),
         "cmi.score.scaled": String(Math.round(record.score * 10_000) / 10_000),
       }),
-      "cmi.progress_measure": String(Math.round(record.share * 10_000) / 10_000),
+      ...(record.hasReport && { "cmi.progress_measure": String(Math.round(record.share * 10_000) / 10_000) }),
       "cmi.session_time": duration(ms),
       "cmi.exit": "suspend",
     }),
@@ -129,6 +129,8 @@ class Platform {
   #isInDoubt = false;
   /** The length of the shortest extended text that the platform has refused. */
   #refusedLength = Infinity;
+  /** The texts that the platform may return without having anything new. It may have truncated them. */
+  #knownTexts = [];
 
   constructor(api, version) {
     this.#api = api;
@@ -180,6 +182,16 @@ class Platform {
     return short && `${short} ${full}`;
   }
 
+  /** The saved text, or an empty one if this page has written or read it before. */
+  newText() {
+    const text = String(this.call("get", "cmi.suspend_data") ?? "");
+    const isKnown = this.#knownTexts.some((known) => known.startsWith(text));
+    if (!isKnown) {
+      this.#knownTexts = [text];
+    }
+    return isKnown ? "" : text;
+  }
+
   /** What it has on record. */
   get before() {
     return this.#version.before((name) => this.call("get", name));
@@ -202,6 +214,7 @@ class Platform {
    */
   async report(record, ms, text) {
     const [standard, extension] = text?.split(" ") ?? [];
+    this.#knownTexts = [text ?? "", ...this.#knownTexts.filter((known) => known !== text).slice(0, 1)];
     const values = { ...(standard && { "cmi.suspend_data": standard }), ...this.#version.values(record, ms) };
     const wasInDoubt = this.#isInDoubt;
     const { accepted, refusal } = (extension && this.#commitExtended(values, text)) || this.#commit(values);
@@ -296,13 +309,16 @@ async function launch() {
     show(record, { onChange() {} });
     return;
   }
-  record.startFrom(platform.before);
-  const saved = platform.call("get", "cmi.suspend_data");
-  platform.startFrom(record, saved);
-  const [standard, extension] = String(saved ?? "").split(" ");
-  if (!(extension && (await record.resume(extension))) && !(await record.resume(standard))) {
+  const resume = async (saved) => {
+    const [standard, extension] = saved.split(" ");
+    return (extension && (await record.resume(extension))) || record.resume(standard);
+  };
+  const saved = platform.newText();
+  if (!(await resume(saved))) {
     notice("Your saved progress can't be read, so you are starting over. You keep your score until you improve on it.", "resume");
   }
+  record.startFrom(platform.before);
+  platform.startFrom(record, saved);
 
   let isOver = false;
   let text = null;
@@ -352,6 +368,11 @@ async function launch() {
   let saving = Promise.resolve();
   const save = () => {
     saving = saving.then(async () => {
+      if (isOver) {
+        return;
+      }
+      // Another tab may have saved since, if the platform shares its values between them.
+      await resume(platform.newText());
       const latest = await platform.textOf(record);
       if (isOver) {
         return;

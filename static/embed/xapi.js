@@ -64,18 +64,20 @@ async function launch() {
   }
 
   const place = { activityId: activity, agent: JSON.stringify(actor), stateId: "replicarium", ...(registration && { registration }) };
-  /** Whether what was saved before is part of the record, so that saving anew loses nothing. */
-  let isLoaded = false;
+  /** The state that this page read or wrote last. */
+  let known = null;
+  /** Adds what the store has now to the record, so that saving loses nothing of another tab or computer. */
   async function load() {
-    const answer = await ask("activities/state", place);
+    const answer = await ask("activities/state", place, { cache: "no-store" });
     if (answer.ok) {
-      if (!(await record.resume(await answer.text()))) {
+      const text = await answer.text();
+      if (text !== known && !(await record.resume(text))) {
         notice("Your saved progress can't be read, so you are starting over. Your earlier results are still recorded.", "resume");
       }
+      known = text;
     } else if (answer.status !== 404) {
       throw failure(answer);
     }
-    isLoaded = true;
   }
 
   let rejected = 0;
@@ -145,6 +147,7 @@ async function launch() {
     for (let text = await record.text(stateLimit); text !== null; text = await record.text(stateLimit)) {
       const answer = await ask("activities/state", place, { method: "PUT", body: text, headers: { "Content-Type": "text/plain" } });
       if (answer.ok) {
+        known = text;
         return;
       }
       if (answer.status !== TOO_LARGE) {
@@ -162,9 +165,7 @@ async function launch() {
     saving = saving.then(async () => {
       clearTimeout(retry);
       try {
-        if (!isLoaded) {
-          await load();
-        }
+        await load();
         await store();
         wait = FIRST_RETRY_MS;
         notice("", "state");
@@ -185,9 +186,12 @@ async function launch() {
   await load().catch((error) => notice(`Your saved progress could not be loaded (${error.message}). You can start anyway without overwriting it.`, "state"));
   say("initialized");
   /** The score in the last `completed`, which is sent again when a later try raises it. */
-  let completedWith = record.isComplete ? record.score : null;
+  let completedWith;
   function complete(isLast) {
-    if (record.isComplete && record.exercises.length > 1 && record.score !== completedWith) {
+    if (completedWith === undefined) {
+      // The first report is of earlier visits.
+      completedWith = record.isComplete ? record.score : null;
+    } else if (record.isComplete && record.exercises.length > 1 && record.score !== completedWith) {
       completedWith = record.score;
       say("completed", { result: whole() }, isLast);
     }

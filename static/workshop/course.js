@@ -3,10 +3,10 @@
 import { byId } from "./elements.js";
 
 const frame = /** @type {HTMLElement | null} */ (window.frameElement);
-const { id, exercise, code, name, course } = frame?.dataset ?? {};
+const { id, exercise, code, name, course, learner } = frame?.dataset ?? {};
 
 /** The course's task, with the text of its file and the best code so far. None outside a course. */
-export const task = id && exercise ? { id, exercise, code, course } : undefined;
+export const task = id && exercise ? { id, exercise, code, course, learner } : undefined;
 
 /** @param {HTMLSelectElement} menu the list of tasks, which the course's map replaces */
 export function showOnlyTask(menu) {

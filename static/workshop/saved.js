@@ -20,8 +20,11 @@ const owner = platformFrame ?? window;
 /** What the browser has not stored. */
 const unsaved = (owner.replicariumUnsaved ??= new Map());
 
+/** The platform's ID, or else the one that a further student has typed for an assignment in this browser. */
+const owningStudent = () => studentId() ?? task?.learner;
+
 /** @type {(id: string) => string} */
-export const keyOf = (id) => draftKey(id, { course: task?.course, student: studentId() });
+export const keyOf = (id) => draftKey(id, { course: task?.course, student: owningStudent() });
 
 /** In session storage, it lists the random IDs that have saved drafts in this tab. */
 const TAB_IDS_KEY = "replicarium-workshop-ids";
@@ -53,7 +56,7 @@ function parse(text) {
  */
 function storedText(id) {
   // Earlier releases stored a student's draft under one key for all courses.
-  const earlierKey = draftKey(id, { student: studentId() });
+  const earlierKey = draftKey(id, { student: owningStudent() });
   try {
     return localStorage.getItem(keyOf(id)) ?? localStorage.getItem(earlierKey);
   } catch {
@@ -76,7 +79,7 @@ export function read(id) {
 export function otherDrafts(id) {
   try {
     const own = read(id);
-    const students = isAnonymous ? [studentId(), ...idsOfTab()] : [studentId()];
+    const students = isAnonymous ? [studentId(), ...idsOfTab()] : [owningStudent()];
     const keys = Object.keys(localStorage).filter((key) => students.some((student) => canOffer(key, id, student)));
     const drafts = keys.sort().map((key) => parse(localStorage.getItem(key)));
     const sources = new Set(drafts.flatMap(({ source, earlier }) => (source ? [source, ...earlier] : earlier)));

@@ -126,6 +126,9 @@ test("a course is published, solved in the browser, handed in and graded as the 
   await says(find("lesson-the-flood"), /A new summary/);
   assert.equal(await find("hand-in-foreign").count(), 0);
   await page.goto(`${site.origin}/clinic/?student=1002`);
+  await says(find("assignment"), /1002/);
+  assert.equal(await find("hand-in-all").count(), 0, "another student's answers are not theirs");
+  await page.goto(`${site.origin}/clinic/?assignment=autumn&student=1001`);
   await says(find("hand-in-foreign"), /“The flood”, “Keep the dose”, “Waiting for all/);
   await close(page);
 

@@ -132,7 +132,7 @@ test("a lesson is taken by keyboard and only the first try counts as right", () 
   await lab.click("answer-lost-told", "lock-vanished");
   await lab.expect("judged-vanished", "data-right", "true");
   await lab.click("course-map");
-  assert.match(await lab.text("lesson-waiting-for-some"), /finished, 0 of 1 correct/);
+  assert.match(await lab.text("lesson-waiting-for-some"), /finished, 0 of 1 point/);
 }));
 
 test("progress and submissions of an earlier revision still open", () => withLab(DESKTOP, COURSE_MAP, async (lab) => {

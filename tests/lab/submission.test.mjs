@@ -69,8 +69,10 @@ test("an assignment gives each student ID its variant and counts a second try", 
     await lab.click("student-change");
     await lab.paste("student-id", student);
     await lab.press("Enter");
-    await lab.find("lock-wait");
+    // Each ID has its own answers.
+    await lab.find(student === "S1042" ? "grade" : "lock-wait");
   }
+  await lab.click("variant");
   await answerAnyhow(lab);
   const { firstSeed, seed, student, tries } = await savedSubmission(lab, "how-long");
   assert.equal(firstSeed, ask("assigned-seed", "week-3", "s1042", "how-long-it-waits"));

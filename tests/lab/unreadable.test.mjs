@@ -9,7 +9,7 @@ import { IDLE } from "./engine.mjs";
 import { COURSE_MAP } from "./samples.mjs";
 
 /** Progress as a later version might write it. */
-const NEWER_PROGRESS = 'progress = 2\nname = "Zoë <b>"\n';
+const NEWER_PROGRESS = 'progress = 3\nname = "Zoë <b>"\n';
 const UNKNOWN_STEP = 'progress = 1\n\n[exercise."one-copy"]\nseed = 1\nstep = "review"\n';
 const DAMAGED_RUN = [1, 2, 3, 4, 255, 0];
 

@@ -75,6 +75,11 @@ class Lab {
     this.devtools = devtools;
   }
 
+  /** Runs a journey in another tab of the same browser. */
+  inSecondTab(address, journey) {
+    return runJourney(this.page.context(), DESKTOP, address, journey);
+  }
+
   /** Calls a function in the page, in the same task in which the page is found idle. */
   evaluate(callback, ...parameters) {
     return this.page.evaluate(`probe.idle().then(() => (${callback})(...${JSON.stringify(parameters)}))`);

@@ -24,7 +24,7 @@ test("anywidget: a cell shows an exercise, and the model gets state and result",
   const window = await visit(notebook.origin);
   const frame = window.frameLocator("iframe");
   await takeLesson(frame);
-  await until(() => window.evaluate(() => window.saved?.result?.passed && saved.state.startsWith("progress = 1")), "the model is saved");
+  await until(() => window.evaluate(() => window.saved?.result?.passed && saved.state.startsWith("progress = ")), "the model is saved");
   await window.evaluate(() => model.set("exercise", "lose-an-ok"));
   await within(frame)("hand-in").waitFor();
   await window.evaluate(() => leave());

@@ -14,16 +14,15 @@ export const solvedAttempt = () =>
   `progress = 1\n\n[exercise."${CHALLENGE}"]\nseed = 61\nstep = "work"\ndone = false\ntries = 0\n` +
   `attempt = ${JSON.stringify(SOLUTION)}\nanswers = {  }\n`;
 
-/** The text that a platform stores for a student. */
+/** The text that a platform stored for a student in the first format. */
 export const savedRecord = (record) => `r1:${deflateRawSync(JSON.stringify({ best: {}, ...record })).toString("base64")}`;
 
-/** The content of such a text. */
+/** The content of a text of any format. */
 export const readRecord = (text) => JSON.parse(inflateRawSync(Buffer.from(text.slice("r1:".length), "base64")));
 
 /** Such a text if it has the finished lesson of `takeLesson`. The platform gets the earlier steps first. */
 export function ifFinished(text) {
-  const { best = {}, progress = "" } = text ? readRecord(text) : {};
-  return best["waiting-for-some"] === 1 && progress.includes("done = true") && text;
+  return Boolean(text) && readRecord(text).mark?.hasPassed && text;
 }
 
 /** Hands in the open challenge and waits for its grade. */

@@ -72,7 +72,8 @@ async function checkFiles(released, addedFields = {}) {
   const before = await page.locator("iframe").elementHandle();
   await page.evaluate((text) => window.setState(text), text);
   await before.waitForElementState("hidden");
-  const restored = JSON.parse(await page.evaluate(() => window.getGrade()));
+  // A direct call asks the student to wait until the page has worked out the mark.
+  const restored = JSON.parse(await until(() => page.evaluate(() => window.getGrade()).catch(() => null), "the state is restored"));
   assert.ok(matches(restored, { ...grade, ...addedFields }), JSON.stringify(restored));
 
   const found = await page.evaluate(async (state) => {

@@ -1,12 +1,13 @@
 // The packages in a platform that others wrote (scorm-again), and their manifests by the schemas of SCORM.
 
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
 import { folder, packages, require, serve, takeLesson, until, visit, within } from "./browser.mjs";
-import { ifFinished } from "./records.mjs";
+import { ifFinished, readRecord, savedRecord } from "./records.mjs";
 
 const { unzipSync, strFromU8 } = require("fflate");
 const { validateXML } = require("xmllint-wasm");
@@ -22,11 +23,16 @@ const VERSIONS = [
 const unpacked = (kind, version) => unzipSync(readFileSync(join(process.env.SCORM_PACKAGES, `${kind}-${version.name}.zip`)));
 
 /** A platform with a package in a frame, and what it had saved. */
-const platform = (version, saved) => `<!doctype html><title>School</title>
+const platform = (version, { saved, suspendData }) => `<!doctype html><title>School</title>
   <script src="/again/${version.script}"></script>
   <script>
     ${version.api} = new ${version.type}({ autocommit: false, logLevel: 4 });
     ${saved ? `${version.api}.loadFromJSON(${JSON.stringify(saved)}, "");` : ""}
+    // An earlier package may have saved more than the standard's limit.
+    ${suspendData ? `{
+      const get = API.LMSGetValue.bind(API);
+      API.LMSGetValue = (name) => get(name) || (name === "cmi.suspend_data" ? ${JSON.stringify(suspendData)} : "");
+    }` : ""}
     read = (name) => ${version.api}.getCMIValue(name);
     // The time of a visit can only be written.
     told = {};
@@ -42,7 +48,7 @@ async function school(version, kind) {
   const site = await serve({
     "/again/": folder(join(packages, "node_modules/scorm-again/dist")),
     "/package/": (path) => files[path] ?? null,
-    "/school": () => platform(version, state.saved),
+    "/school": () => platform(version, state),
   }, { hasIndex: false });
   const enter = () => visit(`${site.origin}/school`);
   const page = (window) => window.frameLocator("iframe").frameLocator("iframe");
@@ -100,29 +106,48 @@ for (const version of VERSIONS) {
 test("SCORM 1.2: a whole course with long attempts still fits, and what is solved stays solved", async () => {
   const [version] = VERSIONS;
   const { state, enter, page } = await school(version, "course");
+  const ids = Array.from(strFromU8(unpacked("course", version)["exercises/course.toml"]).matchAll(/^id = "(.+)"$/gm), ([, id]) => id);
+  // What is random can't be packed: far more than there is room for.
+  const attempt = (id) => `submission = 1\nexercise = "${id}"\nrevision = 1\nengine = "1"\nseed = 1\n# ${randomBytes(1_000).toString("hex")}`;
+  const block = (id, index) => `[exercise."${id}"]\nseed = 1\nstep = "work"\ndone = ${index % 2 === 0}\ntries = 3\nattempt = ${JSON.stringify(attempt(id))}\n`;
+  const solved = ids.filter((_, index) => index % 2 === 0);
+  const saved = savedRecord({ best: Object.fromEntries(solved.map((id) => [id, 1])), progress: `progress = 1\n${ids.map(block).join("")}` });
+  state.suspendData = saved;
   const window = await enter();
   await within(page(window))("course").waitFor();
   assert.equal(await page(window).getByText("Saved in this browser only").count(), 0);
-  const exercises = await window.frames()[1].evaluate(async () => {
-    const { Record, assigned } = await import("./record.js");
-    const ids = await assigned(new URL("..", location.href));
-    const record = new Record(ids);
-    // What is random can't be packed: far more than there is room for.
-    const noise = () => Array.from(crypto.getRandomValues(new Uint8Array(2_000)), (byte) => byte.toString(36)).join("");
-    record.progress = ["progress = 1", 'last = "one-copy"', ...ids.map((id, index) => `\n[exercise."${id}"]\nseed = ${index}\nstep = "work"\n`
-      + `done = ${index % 2 === 0}\ntries = 3\nattempt = "${noise()}"\nanswers = { "q" = "${index}" }`), ""].join("\n");
-    const text = await record.text(4_096);
-    return { text, ids };
-  });
-  assert.ok(exercises.text.length <= 4_096 && exercises.ids.length > 30, `${exercises.text.length} characters`);
+  assert.equal(await within(page(window))("progress-erase").count(), 0);
+  const text = await until(() => window.evaluate(() => told["cmi.suspend_data"]?.split(" ")[0]), "the progress is saved");
+  assert.ok(text.length <= 4_096 && ids.length > 30, `${text.length} characters`);
   await window.context().close();
 
-  state.saved = { cmi: { suspend_data: exercises.text } };
+  state.suspendData = text;
   const again = await enter();
-  await within(page(again))("lesson-one-copy").getByText("finished").waitFor();
-  const half = exercises.ids.filter((_, index) => index % 2 === 0).length;
-  assert.equal(await page(again).locator("progress").first().getAttribute("value"), String(half));
+  await within(page(again))("lesson-one-copy").getByText("finished, all correct").waitFor();
+  assert.equal(await page(again).locator("progress").first().getAttribute("value"), String(solved.length));
+  await until(async () => Number(await again.evaluate(() => read("cmi.core.score.raw"))) === (100 * solved.length) / ids.length, "the score is set");
   await again.context().close();
+});
+
+test("SCORM 1.2: the score follows the total when the course has grown, and a revision keeps its mark", async () => {
+  const { state, enter, page } = await school(VERSIONS[0], "course");
+  const progress = readFileSync(new URL("../fixtures/released/869d3d05/progress.toml", import.meta.url), "utf8");
+  const suspendData = savedRecord({ best: { failover: 1 }, progress: progress.replace("\n", '\nlast = "removed"\n') });
+  state.saved = { cmi: { suspend_data: suspendData, core: { lesson_status: "passed", score: { raw: "100" } } } };
+  const window = await enter();
+  await until(async () => (await window.evaluate(() => read("cmi.core.lesson_status"))) === "incomplete", "the status follows");
+  const score = await window.evaluate(() => read("cmi.core.score.raw"));
+  assert.ok(score > 1 && score < 2, score);
+  assert.equal(await window.frameLocator("iframe").locator("#notice").textContent(), "");
+  await within(page(window))("lesson-failover").click();
+  await within(page(window))("revised").waitFor();
+  const saved = await until(async () => {
+    const { progress } = readRecord(await window.evaluate(() => read("cmi.suspend_data")));
+    return progress.includes('last = "failover"') && progress;
+  }, "the visit is saved");
+  assert.match(saved, /"freeze" = "replaced"/);
+  assert.equal(await window.evaluate(() => read("cmi.core.score.raw")), score);
+  await window.context().close();
 });
 
 test("a saved text that can't be read costs no score, and is told", async () => {

@@ -2,14 +2,12 @@
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { shortened } from "../../static/embed/progress.js";
 import { canOffer, draftKey } from "../../static/workshop/storage-keys.js";
 import { dist, folder, packages, serve, until, visit, within } from "./browser.mjs";
-import { readRecord, savedRecord } from "./records.mjs";
+import { savedRecord } from "./records.mjs";
 import { says } from "./simple.mjs";
 
 const TASK = "survive-a-restart";
@@ -213,7 +211,8 @@ for (const { platform, ...options } of [
 ]) {
   test(`SCORM 1.2: long progress resumes on a platform that ${platform}`, async () => {
     const attempt = randomBytes(6_000).toString("hex");
-    const progress = `progress = 1\n\n[exercise."lose-an-ok"]\nseed = 1\nstep = "work"\ndone = true\ntries = 7\nattempt = "${attempt}"\nanswers = {  }\n`;
+    const submission = `submission = 1\nexercise = "lose-an-ok"\nrevision = 1\nengine = "1"\nseed = 1\n# ${attempt}`;
+    const progress = `progress = 1\n\n[exercise."lose-an-ok"]\nseed = 1\nstep = "work"\ndone = true\ntries = 7\nattempt = ${JSON.stringify(submission)}\nanswers = {  }\n`;
     const page = await visit("about:blank");
     let saved = savedRecord({ progress });
     let course;
@@ -229,9 +228,9 @@ for (const { platform, ...options } of [
 }
 
 test("after the shortest progress, an answered variant is only practice", async () => {
-  const fixture = readFileSync(new URL("../fixtures/released/formats/progress-with-streak.toml", import.meta.url), "utf8");
-  const saved = savedRecord({ progress: [...shortened(fixture.replace(/^revision = .*/m, "revealed = [5]"))].at(-1) });
-  assert.doesNotMatch(readRecord(saved).progress, /revealed|election/);
+  // As the previous release shortened it.
+  const streak = "streak = { first_seed = 5, start = 3, answers = [], tries = 3 }";
+  const saved = savedRecord({ progress: `progress = 1\n[exercise."who-wins-the-vote"]\nseed = 5\nstep = "work"\ntries = 3\n${streak}\n` });
   const page = await visit("about:blank");
   const course = await launch(page, "scorm.html?exercises=who-wins-the-vote", installLimit, { saved, limit: 4_096, where: "set" });
   await says(within(course)("practice"), /doesn't count toward your streak/);

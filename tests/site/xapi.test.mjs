@@ -140,7 +140,7 @@ test("a state that the store refuses is shown, and is saved when the store allow
   kept.refuse = (resource, body) => resource === "state" && readRecord(body).progress.includes("attempt = ") && 413;
   await until(() => kept.state !== before, "a shorter state is saved");
   assert.ok(kept.refused.includes(413));
-  assert.deepEqual(readRecord(kept.state).best, { [CHALLENGE]: 1 });
+  assert.equal(readRecord(kept.state).mark.score, 1);
   await window.locator("#notice").waitFor({ state: "hidden" });
   await window.context().close();
 });
@@ -167,6 +167,24 @@ for (const last of ["lesson", "challenge"]) {
     await window.context().close();
   });
 }
+
+test("two tabs of one student add to one state", async () => {
+  const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });
+  const { kept, site: records } = await store();
+  kept.state = savedRecord({ progress: solvedAttempt() });
+  const at = address(site, records, { exercises: `${CHALLENGE},waiting-for-some` });
+  const [first, second] = [await visit(at), await visit(at)];
+  const [one, other] = [first, second].map((window) => window.frameLocator("iframe"));
+  await within(one)(`challenge-${CHALLENGE}`).click();
+  await within(other)("lesson-waiting-for-some").click();
+  await handIn(one);
+  await until(() => readRecord(kept.state).mark?.score === 0.5, "the first tab has saved");
+  await takeLesson(other);
+  await until(() => readRecord(kept.state).mark.score === 1, "the state has both marks");
+  await within(other)("course-map").click();
+  await within(other)(`challenge-${CHALLENGE}`).getByText("solved").waitFor();
+  await Promise.all([first, second].map((window) => window.context().close()));
+});
 
 test("an address that lacks something says what", async () => {
   const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });

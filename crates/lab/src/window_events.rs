@@ -29,7 +29,10 @@ pub(crate) fn listen(act: &Callback<Act>) -> Vec<EventListener> {
     let Some(window) = dom::window() else { return Vec::new() };
     let preventing = EventListenerOptions::enable_prevent_default();
     let mut listeners = Vec::new();
-    for (name, make) in [("resize", measure as fn() -> Act), ("hashchange", || Act::HashChanged)] {
+    let storage_changed = || Act::Course(CourseAct::StorageChanged);
+    let simple =
+        [("resize", measure as fn() -> Act), ("hashchange", || Act::HashChanged), ("storage", storage_changed)];
+    for (name, make) in simple {
         let act = act.clone();
         listeners.push(EventListener::new(&window, name, move |_| emit(&act, make())));
     }

@@ -1,5 +1,6 @@
 //! The user's actions in the course.
 
+pub(crate) use replicarium_course::progress::Step;
 use replicarium_course::{Course, Outline};
 use replicarium_session::Session;
 
@@ -27,59 +28,6 @@ pub(crate) struct LoadedCourse {
 pub(crate) enum Delivery {
     Download,
     Text,
-}
-
-/// The learner's step in an exercise.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Step {
-    Predict,
-    Observe,
-    Happened,
-    Why,
-    Challenge,
-    /// The only step of a challenge.
-    Work,
-}
-
-impl Step {
-    /// The steps of a lesson.
-    pub(crate) const LESSON: [Self; 5] = [Self::Predict, Self::Observe, Self::Happened, Self::Why, Self::Challenge];
-
-    pub(crate) fn title(self) -> &'static str {
-        match self {
-            Self::Predict => "Predict",
-            Self::Observe => "Watch",
-            Self::Happened | Self::Why => "Check",
-            Self::Challenge => "Try it",
-            Self::Work => "Challenge",
-        }
-    }
-
-    /// Its number among the four steps that a lesson shows.
-    pub(crate) fn number(self) -> usize {
-        match self {
-            Self::Predict | Self::Work => 1,
-            Self::Observe => 2,
-            Self::Happened | Self::Why => 3,
-            Self::Challenge => 4,
-        }
-    }
-
-    /// Its name in stored progress.
-    pub(crate) fn word(self) -> &'static str {
-        match self {
-            Self::Predict => "predict",
-            Self::Observe => "observe",
-            Self::Happened => "happened",
-            Self::Why => "why",
-            Self::Challenge => "challenge",
-            Self::Work => "work",
-        }
-    }
-
-    pub(crate) fn of(word: &str) -> Option<Self> {
-        Self::LESSON.into_iter().chain([Self::Work]).find(|step| step.word() == word)
-    }
 }
 
 pub(crate) enum CourseAct {
@@ -127,15 +75,15 @@ pub(crate) enum CourseAct {
     },
     /// The exercise's cluster is set up.
     RunOpened(Box<Session>),
-    /// That run has become the current one. `is_another` is whether a different exercise was opened last.
-    AttemptBegun {
-        is_another: bool,
-    },
+    /// That run has become the current one.
+    AttemptBegun,
     Exercise(ExerciseAct),
     /// Grades the current run.
     Grade,
     /// Saves the progress of the open exercise.
     Save,
+    /// Another tab, or the page that embeds this one, has changed what is stored.
+    StorageChanged,
 }
 
 /// The student's work on an exercise. The progress is saved after each of these.

@@ -1,13 +1,13 @@
 //! Which variant a student starts with: a random one, the first one, or the one that an assignment gives to their ID.
 
-use replicarium_course::{Exercise, assigned_seed};
+use replicarium_course::Exercise;
+use replicarium_course::progress::Standing;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::act::course::CourseAct;
 use crate::browser::dom::{self, parameter};
-use crate::course::progress::ExerciseProgress;
 
 /// Random seeds are below this, so that one can be read aloud.
 const SEEDS: f64 = 100_000.0;
@@ -39,25 +39,10 @@ pub(crate) fn random_seed() -> u64 {
     (dom::random() * SEEDS) as u64
 }
 
-/// The seed that an assignment gives the student, if there is an assignment.
-pub(crate) fn assigned(exercise: &Exercise, typed_student: Option<&str>) -> Option<u64> {
-    key().zip(student(typed_student)).map(|(key, student)| assigned_seed(&key, &student, &exercise.id))
-}
-
-/// The seed with which an exercise opens, given its saved progress.
-pub(crate) fn seed(exercise: &Exercise, typed_student: Option<&str>, kept: Option<&ExerciseProgress>) -> u64 {
-    let Some(assigned) = assigned(exercise, typed_student) else {
-        let is_first = parameter("variant").as_deref() == Some("first");
-        return kept.map_or_else(|| if is_first { exercise.first_seed } else { random_seed() }, |kept| kept.seed);
-    };
-    let Some(ExerciseProgress { streak: Some(streak), seed, .. }) =
-        kept.filter(|kept| kept.revision == Some(exercise.revision))
-    else {
-        return assigned;
-    };
-    // A reload stays on the variant that was just answered, so that its explanation can still be read.
-    let last = if streak.first_seed() == assigned { streak.last(exercise).map(|last| last.seed) } else { None };
-    last.filter(|last| last == seed).or_else(|| streak.next_seed(exercise, Some(assigned))).or(last).unwrap_or(assigned)
+/// The seed with which an exercise opens, given the student's progress in it.
+pub(crate) fn seed(exercise: &Exercise, standing: &Standing) -> u64 {
+    let is_first = parameter("variant").as_deref() == Some("first");
+    standing.opening_seed(exercise).unwrap_or_else(|| if is_first { exercise.first_seed } else { random_seed() })
 }
 
 /// The form that asks for the student's ID.
@@ -85,13 +70,13 @@ pub(crate) fn form(typed: Option<&str>, act: &Callback<Act>) -> Html {
     }
 }
 
-/// The line that says whose variant this is.
-pub(crate) fn notice(typed: Option<&str>, act: &Callback<Act>) -> Option<Html> {
-    let student = student(typed)?;
+/// The line that says whose work this is.
+pub(crate) fn notice(student: Option<&str>, act: &Callback<Act>) -> Option<Html> {
+    let student = student?;
     let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::AskStudent));
     Some(html! {
         <p key="assignment" class="origin" data-testid="assignment">
-            { format!("This is the variant for the student ID {student}. ") }
+            { format!("You are working under the student ID {student}. ") }
             if parameter("student").is_none() { <button class="link" data-testid="student-change" {onclick}>{ "Change the ID" }</button> }
         </p>
     })

@@ -1,30 +1,34 @@
-//! The student's progress in the open exercise's streak.
+//! Whether the try at the open exercise counts, and how far the student's streak has come.
 
-use replicarium_course::Streak;
+use replicarium_course::progress::Standing;
+use replicarium_course::{Exercise, Submission};
 
-/// The streak of the open exercise, and what follows from it. The views read this, since deriving it parses the file.
+/// The views read this, since deriving it parses the exercise's file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Counting {
-    /// `None` in a build or break challenge, where every try counts, and in someone else's submission.
-    pub(crate) streak: Option<Streak>,
-    /// How many variants in a row must be right; `None` if only the first try counts.
+    /// How many variants in a row must be right; `None` without a streak.
     pub(crate) needed: Option<u32>,
+    /// How many variants in a row are right.
+    pub(crate) length: u32,
     /// The seed of the variant that counts next.
     pub(crate) next_seed: Option<u64>,
     /// Whether the current try doesn't count.
     pub(crate) is_practice: bool,
-    pub(super) assigned: Option<u64>,
+    pub(crate) is_solved_without_streak: bool,
 }
 
 impl Counting {
-    /// How many variants in a row are right.
-    pub(crate) fn length(&self) -> u32 {
-        self.own().map_or(0, Streak::length)
-    }
-
-    /// The streak, if a try has counted and it was not made for another student ID.
-    pub(super) fn own(&self) -> Option<&Streak> {
-        let is_own = |streak: &&Streak| self.assigned.is_none_or(|seed| seed == streak.first_seed());
-        self.streak.as_ref().filter(|streak| streak.tries() > 0).filter(is_own)
+    /// `answered` holds the answers that are locked in.
+    pub(super) fn of(standing: &Standing, exercise: &Exercise, answered: &Submission) -> Self {
+        if !exercise.kind.is_of_questions() {
+            return Self::default();
+        }
+        Self {
+            needed: exercise.streak(),
+            length: standing.streak(exercise).length(),
+            next_seed: standing.next_seed(exercise),
+            is_practice: !standing.is_latest(exercise, answered) && !standing.counts(exercise),
+            is_solved_without_streak: standing.is_solved_without_streak(exercise),
+        }
     }
 }

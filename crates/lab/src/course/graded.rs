@@ -1,5 +1,6 @@
 //! Shows the grade of an attempt.
 
+use replicarium_course::progress::Score;
 use replicarium_course::{Entry, Grade};
 use yew::prelude::*;
 
@@ -29,18 +30,20 @@ pub(crate) fn draw(
             <div class="grading" data-testid="grading">
                 <label>{ "Running your attempt…" }<progress aria-hidden="true" max={total.to_string()} value={done.to_string()}></progress></label>
                 // Answers count once they are locked in, so cancelling would only lose their grade.
-                if opened.counting.streak.is_none() {
+                if !opened.exercise.kind.is_of_questions() || opened.submitted.is_some() {
                     <button data-testid="grading-stop" onclick={emit(|| CourseAct::StopGrading)}>{ "Cancel" }</button>
                 }
             </div>
         };
     }
     let Some(grade) = &opened.grade else {
-        let maximum = opened.exercise.maximum();
-        let best = opened.best_score(maximum).filter(|best| *best > 0);
-        return best.map_or_else(|| streak_progress(opened, act), |best| {
-            html! { <p class="quiet-note" data-testid="best">{ format!("Your best result: {best} of {maximum} points.") }</p> }
-        });
+        let best = opened.best_score().filter(|best| !best.is_zero());
+        return best.map_or_else(
+            || streak_progress(opened, act),
+            |best| {
+                html! { <p class="quiet-note" data-testid="best">{ format!("Your best result: {best}.") }</p> }
+            },
+        );
     };
     let is_right = is_right(grade);
     let exercise = &opened.exercise;
@@ -131,7 +134,7 @@ fn streak_progress(opened: &Opened, act: &Callback<Act>) -> Html {
         Some(_) if opened.submitted.is_some() => {
             Some("This is the submission's last variant. The grade command also checks its streak.")
         }
-        _ if !counting.is_practice || opened.was_solved_without_streak() => None,
+        _ if !counting.is_practice || counting.is_solved_without_streak => None,
         None => Some("This try is practice. Only your first answer counts."),
         Some(_) if streak.is_some() => Some("This try is practice, and doesn't count toward your streak."),
         Some(_) => Some("This try is practice. You have solved the challenge, and your submission keeps that result."),
@@ -154,19 +157,16 @@ fn streak_progress(opened: &Opened, act: &Callback<Act>) -> Html {
 impl Opened {
     /// The length of the student's streak and the length needed, until the challenge is solved.
     fn open_streak(&self) -> Option<(u32, u32)> {
-        if self.submitted.is_some() || self.was_solved_without_streak() {
+        if self.submitted.is_some() || self.counting.is_solved_without_streak {
             return None;
         }
         let needed = self.counting.needed?;
-        Some((self.counting.length(), needed)).filter(|(length, needed)| length < needed)
+        Some((self.counting.length, needed)).filter(|(length, needed)| length < needed)
     }
 
     /// The student's best score in a build or break challenge.
-    fn best_score(&self, maximum: u32) -> Option<u32> {
-        let best = self.score.points;
-        let of = self.score.maximum;
-        let best = if self.done { Some(maximum) } else { (of == maximum).then_some(best) };
-        if !self.exercise.kind.is_of_questions() && self.submitted.is_none() { best } else { None }
+    fn best_score(&self) -> Option<Score> {
+        self.standing.score().filter(|_| !self.exercise.kind.is_of_questions() && self.submitted.is_none())
     }
 
     /// The result of a try, in a few words.
@@ -174,14 +174,16 @@ impl Opened {
         let verdict = if is_right(grade) { "Correct" } else { "Not correct" };
         match self.open_streak() {
             Some((length, needed)) if !self.counting.is_practice => format!("{verdict}: {length} of {needed} in a row"),
-            _ if self.counting.is_practice && !self.was_solved_without_streak() => format!("{verdict}, as practice"),
+            _ if self.counting.is_practice && !self.counting.is_solved_without_streak => {
+                format!("{verdict}, as practice")
+            }
             _ if self.counting.needed.is_some() && self.submitted.is_some() => format!("{verdict} on this variant"),
             _ => {
                 let points = if grade.maximum == 1 { "point" } else { "points" };
                 let score = format!("{} of {} {points}", grade.score, grade.maximum);
-                match self.best_score(grade.maximum).filter(|best| *best > grade.score) {
-                    Some(best) if best == grade.maximum => format!("Solved earlier. This try: {score}"),
-                    Some(best) => format!("Best so far: {best} of {}. This try: {score}", grade.maximum),
+                match self.best_score().filter(|best| best.share() > Score::of(grade).share()) {
+                    Some(best) if best.is_full() => format!("Solved earlier. This try: {score}"),
+                    Some(best) => format!("Best so far: {best}. This try: {score}"),
                     None if grade.passed => format!("Solved: {score}"),
                     None if self.exercise.kind.is_of_questions() => format!("Not solved: {score}"),
                     None => format!("Not solved yet: {score}"),

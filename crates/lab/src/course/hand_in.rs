@@ -1,13 +1,13 @@
 //! The controls that save one exercise's submission, or one file for the whole course.
 
-use replicarium_course::{Course, CourseSubmission, Entry, assigned_seed};
+use replicarium_course::progress::{Learner, Progress};
+use replicarium_course::{Course, Entry};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::act::course::{Delivery, ExerciseAct};
 use crate::browser::dom;
-use crate::course::progress::Progress;
 use crate::course::{CourseAct, assignment, source};
 
 /// With more unanswered exercises than this, only their number is shown.
@@ -44,13 +44,13 @@ pub(crate) fn one_exercise(name: Option<&str>, act: &Callback<Act>) -> Html {
     }
 }
 
-/// The map's section. It reads the progress as `grade` will, so it promises only what the file holds.
-pub(super) fn whole_course(course: &Course, progress: &Progress, act: &Callback<Act>) -> Html {
-    let file = CourseSubmission::read("progress.toml", &progress.text());
-    let is_answered = |entry: &&Entry| file.as_ref().is_ok_and(|file| file.ids().any(|id| id == entry.id));
+/// The map's section. It promises only what the file holds.
+pub(super) fn whole_course(course: &Course, progress: &Progress, learner: &Learner, act: &Callback<Act>) -> Html {
+    let is_answered = |entry: &&Entry| progress.standing(learner, &entry.id).answers().next().is_some();
     let (answered, open): (Vec<&Entry>, Vec<&Entry>) = course.entries.iter().partition(is_answered);
+    let assignment = under_assignment(progress, learner, &open, act);
     if answered.is_empty() {
-        return Html::default();
+        return assignment;
     }
     let hand_in = |delivery| act.reform(move |_: MouseEvent| Act::Course(CourseAct::HandInAll(delivery)));
     let title = if has_teacher() { "Hand in" } else { "Your answers" };
@@ -61,9 +61,9 @@ pub(super) fn whole_course(course: &Course, progress: &Progress, act: &Callback<
                 { format!("One file with your answers to {} of {} exercises.", answered.len(), course.entries.len()) }
                 if (1..=TITLES_LIMIT).contains(&open.len()) { { format!(" Not answered yet: {}.", titles(&open)) } }
             </p>
-            { for file.as_ref().ok().and_then(|file| under_assignment(file, &answered)) }
+            { assignment }
             <div class="ways">
-                <NameField key="name" name={progress.name.clone()} act={act.clone()} />
+                <NameField key="name" name={progress.name(learner).map(str::to_owned)} act={act.clone()} />
                 <button key="all" class={open.is_empty().then_some("primary")} data-testid="hand-in-all" onclick={hand_in(Delivery::Download)}>{ "Save all answers" }</button>
                 <button key="text" data-testid="hand-in-text" onclick={hand_in(Delivery::Text)}>{ "Copy as text" }</button>
             </div>
@@ -72,23 +72,21 @@ pub(super) fn whole_course(course: &Course, progress: &Progress, act: &Callback<
 }
 
 /// The student's ID, and a warning about the answers that `grade --assignment-key` would refuse.
-fn under_assignment(file: &CourseSubmission, answered: &[&Entry]) -> Option<Html> {
-    let key = assignment::key()?;
-    let student = assignment::student(file.student());
-    let assigned = |entry: &Entry| student.as_ref().map(|student| assigned_seed(&key, student, &entry.id));
-    let mut foreign = answered.to_vec();
-    foreign.retain(|entry| file.first_seed(&entry.id).is_some_and(|seed| Some(seed) != assigned(entry)));
-    Some(html! {
+fn under_assignment(progress: &Progress, learner: &Learner, open: &[&Entry], act: &Callback<Act>) -> Html {
+    let Some(notice) = assignment::notice(learner.assigned_student(), act) else { return Html::default() };
+    let mut foreign = open.to_vec();
+    foreign.retain(|entry| progress.standing(learner, &entry.id).is_answered_elsewhere());
+    html! {
         <>
-            if let Some(student) = &student { <p>{ format!("Your student ID is {student}.") }</p> }
+            <>{ notice }</>
             if !foreign.is_empty() {
                 <p class="alarm" data-testid="hand-in-foreign">
-                    { format!("These answers may not count, because you gave them under another ID or outside this assignment: {}. ", titles(&foreign)) }
-                    { "Solve each challenge again. A lesson keeps its first answer, so tell your teacher about it." }
+                    { format!("You answered these outside this assignment, so answer them again here: {}. ", titles(&foreign)) }
+                    { "Your earlier answers stay saved." }
                 </p>
             }
         </>
-    })
+    }
 }
 
 fn titles(entries: &[&Entry]) -> String {

@@ -5,7 +5,7 @@ use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Direction, Placement};
 use yew::Classes;
 
-use crate::act::{Act, AnalysisAct, Dialog, ImportAct, PolicyAct, RestartAct, Tab};
+use crate::act::{Act, AnalysisAct, Dialog, ExportAct, ImportAct, PolicyAct, RestartAct, Tab};
 use crate::course::opened::Opened;
 
 /// The current locks. Nothing is locked unless an exercise is open.
@@ -132,6 +132,7 @@ pub(super) fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
             AnalysisAct::Audit | AnalysisAct::ShowHistory | AnalysisAct::Why(_) | AnalysisAct::SeekRemedy,
         )
         | Act::ShowTab(Tab::Audit) => opened.explanation_lock(),
+        Act::Share(_) | Act::Open(Dialog::Export) | Act::Export(ExportAct::Start(_)) => opened.sharing_lock(),
         Act::Compare(_) => {
             Some("Comparisons are only available in the lab. Leave the exercise to compare runs.".to_owned())
         }

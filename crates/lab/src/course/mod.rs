@@ -15,15 +15,13 @@ mod locked;
 pub(crate) mod locks;
 pub(crate) mod mode;
 pub(crate) mod opened;
-pub(crate) mod progress;
+mod platform;
 pub(crate) mod progress_store;
-#[cfg(test)]
-mod released_progress;
 mod rounding;
 pub(crate) mod slider;
 pub(crate) mod source;
+mod status;
 pub(crate) mod steps;
-mod streak;
 pub(crate) mod workshop;
 
 use replicarium_course::{Details, Entry, Kind};

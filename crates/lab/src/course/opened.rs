@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use replicarium_consistency::picture::Picture;
+use replicarium_course::progress::{Draft, Standing};
 use replicarium_course::{
     Counterexample, Deciding, Exercise, Grade, Kind, Question, Right, Submission, is_test, name_of,
 };
@@ -14,14 +15,11 @@ use replicarium_session::Session;
 pub(crate) use crate::act::course::Step;
 use crate::course::assignment;
 use crate::course::counting::Counting;
-use crate::course::progress::{Best, ExerciseProgress};
 use crate::labels::Shared;
 
 /// An event may occur slightly after the round time that a text gives, because messages on a link are a microsecond
 /// apart.
 pub(crate) const JUST_AFTER: Span = Span::from_micros(200);
-/// The most variants whose answers are remembered as shown.
-const REVEALED_LIMIT: usize = 20;
 
 /// The verdict on a locked-in answer.
 #[derive(Clone, Debug, PartialEq)]
@@ -57,13 +55,6 @@ impl AnswerVerdict {
     }
 }
 
-/// The points earned in an exercise.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct Score {
-    pub(crate) points: u32,
-    pub(crate) maximum: u32,
-}
-
 /// An exercise that is open.
 #[derive(Clone)]
 pub(crate) struct Opened {
@@ -83,22 +74,19 @@ pub(crate) struct Opened {
     pub(crate) grade: Option<Shared<Grade>>,
     /// A counterexample for each criterion that the last attempt failed in a run.
     pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
-    pub(crate) tries: u32,
+    /// What counts for the student in this exercise.
+    pub(crate) standing: Shared<Standing>,
     pub(crate) counting: Counting,
-    /// A graded lesson's score, or the best score of a build or break challenge.
-    pub(crate) score: Score,
-    best: Option<Best>,
-    /// Whether the exercise has been completed, in this attempt or an earlier one.
-    pub(crate) done: bool,
+    /// The draft as this tab saved it last. Saving it again would overwrite the later work of another tab.
+    pub(crate) saved_draft: Option<Draft>,
+    /// How often the progress had been erased when the exercise was opened.
+    pub(crate) generation: u32,
     /// The last submission.
     pub(crate) last_submission: Option<Shared<Submission>>,
     /// Whether a resumed attempt is being graded again, which doesn't count as a new try.
     pub(crate) is_regrade: bool,
     /// The submission file being reviewed. It is never saved as the learner's progress.
     pub(crate) submitted: Option<Shared<Submission>>,
-    /// The seeds of earlier tries whose answers were shown, and whether this variant is one of theirs.
-    revealed: Vec<u64>,
-    pub(crate) is_revealed: bool,
     /// The history that a challenge shows in place of the stage.
     pub(crate) history: Option<Shared<Picture>>,
 }
@@ -106,8 +94,9 @@ pub(crate) struct Opened {
 impl PartialEq for Opened {
     fn eq(&self, other: &Self) -> bool {
         self.exercise == other.exercise
-            && (self.step, self.reached, self.hints, self.graded, self.tries, self.done)
-                == (other.step, other.reached, other.hints, other.graded, other.tries, other.done)
+            && (self.step, self.reached, self.hints, self.graded)
+                == (other.step, other.reached, other.hints, other.graded)
+            && self.standing == other.standing
             && self.counting == other.counting
             && self.picked == other.picked
             && self.answers == other.answers
@@ -131,16 +120,13 @@ impl Opened {
             graded: None,
             grade: None,
             counterexamples: Shared::new(BTreeMap::new()),
-            tries: 0,
+            standing: Shared::new(Standing::default()),
             counting: Counting::default(),
-            score: Score::default(),
-            best: None,
-            done: false,
+            saved_draft: None,
+            generation: 0,
             last_submission: None,
             is_regrade: false,
             submitted: None,
-            revealed: Vec::new(),
-            is_revealed: false,
             history: None,
         }
     }
@@ -158,54 +144,33 @@ impl Opened {
         self.submitted = Some(Shared::new(submission));
     }
 
-    /// Begins a new try, and remembers the results of the earlier ones.
-    pub(crate) fn follow(&mut self, kept: &ExerciseProgress) {
-        self.remember(kept);
-        let was_answered =
-            !kept.answers.is_empty() && self.exercise.asked().all(|one| kept.answers.contains_key(&one.id));
-        if was_answered && self.fits(kept) && !self.revealed.contains(&kept.seed) {
-            self.revealed.push(kept.seed);
-            self.revealed.drain(..self.revealed.len().saturating_sub(REVEALED_LIMIT));
-            self.is_revealed |= self.exercise.is_variant_of(&[kept.seed]);
-        }
-    }
-
-    fn remember(&mut self, kept: &ExerciseProgress) {
-        self.tries = kept.tries;
-        self.done = kept.done;
-        self.score = Score { points: kept.right, maximum: kept.asked };
-        self.best.clone_from(&kept.best);
-        if self.fits(kept) {
-            self.revealed.clone_from(&kept.revealed);
-            self.is_revealed = self.exercise.is_variant_of(&self.revealed);
-        }
-    }
-
-    /// Whether the saved answers belong to this revision. Earlier releases didn't store the revision.
-    pub(super) fn fits(&self, kept: &ExerciseProgress) -> bool {
-        let exists = |(id, answer): (&String, &String)| {
-            let question = self.questions().find(|question| question.id == *id);
-            question.is_some_and(|one| one.moment.is_some() || one.answers.iter().any(|option| option.id == *answer))
+    /// Takes in what counts for the student now.
+    pub(crate) fn set_standing(&mut self, standing: Standing) {
+        self.counting = if self.submitted.is_some() {
+            Counting { needed: self.exercise.streak(), ..Counting::default() }
+        } else {
+            Counting::of(&standing, &self.exercise, &self.answered())
         };
-        kept.revision.is_none_or(|revision| revision == self.exercise.revision)
-            && kept.answers.iter().chain(&kept.picked).all(exists)
+        if *self.standing != standing {
+            self.standing = Shared::new(standing);
+        }
     }
 
-    /// Resumes from saved progress. If the revision or the variant has changed, only the results remain.
-    pub(crate) fn restore(&mut self, kept: &ExerciseProgress) {
-        if kept.seed != self.exercise.seed || !self.fits(kept) {
-            return self.follow(kept);
+    /// Resumes from a draft, unless the revision or the variant has changed.
+    pub(crate) fn restore(&mut self, draft: &Draft) {
+        if !self.is_continued_by(draft) {
+            return;
         }
-        self.remember(kept);
-        self.hints = kept.hints;
-        self.picked.clone_from(&kept.picked);
-        for (question, answer) in &kept.answers {
+        self.hints = draft.hints;
+        self.picked.clone_from(&draft.picked);
+        for (question, answer) in &draft.answers {
             self.picked.insert(question.clone(), answer.clone());
             self.lock(question);
         }
-        self.is_regrade = kept.graded;
-        let step = Step::of(&kept.step).filter(|step| (*step == Step::Work) == self.exercise.is_challenge());
-        self.step = step.unwrap_or(self.step);
+        self.is_regrade = draft.graded;
+        if (draft.step == Step::Work) == self.exercise.is_challenge() {
+            self.step = draft.step;
+        }
         // Go back to the first step with an unanswered question.
         let is_open = |question: &Question| !self.answers.contains_key(&question.id);
         if !self.exercise.is_challenge() {
@@ -218,35 +183,35 @@ impl Opened {
         self.reached = self.step;
     }
 
-    /// Remembers a graded try. For questions, the streak decides which try is handed in.
-    pub(crate) fn keep_if_best(&mut self, latest: Best) {
-        if !self.exercise.kind.is_of_questions() && self.best.as_ref().is_none_or(|best| latest.replaces(best)) {
-            self.best = Some(latest);
-        }
+    fn is_continued_by(&self, draft: &Draft) -> bool {
+        draft.seed == self.exercise.seed && draft.fits(&self.exercise)
     }
 
-    /// The progress to save.
-    pub(crate) fn kept(&self, session: &Session) -> ExerciseProgress {
-        let attempt = if self.exercise.kind.is_of_questions() { None } else { self.submission(session).text() };
-        let open = self.picked.iter().filter(|(question, _)| !self.answers.contains_key(*question));
-        ExerciseProgress {
-            seed: self.exercise.seed,
-            revision: Some(self.exercise.revision),
-            revealed: self.revealed.clone(),
-            step: self.reached.word().to_owned(),
-            done: self.done,
-            tries: self.tries,
-            streak: self.counting.streak.clone(),
-            hints: self.hints,
-            right: self.score.points,
-            asked: self.score.maximum,
-            // A lesson explains its answers one by one instead.
-            graded: self.exercise.is_challenge() && self.is_unchanged_since_submission(session),
-            picked: open.map(|(question, answer)| (question.clone(), answer.clone())).collect(),
-            answers: self.answers.clone(),
-            attempt: attempt.unwrap_or_default(),
-            best: self.best.clone(),
+    /// Whether the stored draft has an answer to this variant that is not locked in here.
+    pub(crate) fn is_answered_in_another_tab(&self) -> bool {
+        let is_new = |draft: &&Draft| self.saved_draft.as_ref().is_some_and(|saved| saved.answers != draft.answers);
+        let draft = self.standing.draft().filter(is_new).filter(|draft| self.is_continued_by(draft));
+        draft.is_some_and(|draft| draft.answers.iter().any(|(id, answer)| self.answers.get(id) != Some(answer)))
+    }
+
+    /// The work in progress, if it has changed since it was saved. Someone else's submission is never saved.
+    pub(crate) fn unsaved_draft(&self, session: &Session) -> Option<Draft> {
+        if self.submitted.is_some() {
+            return None;
         }
+        let attempt = if self.exercise.kind.is_of_questions() { None } else { self.submission(session).text() };
+        let mut draft = Draft::default();
+        draft.seed = self.exercise.seed;
+        draft.revision = Some(self.exercise.revision);
+        draft.step = self.reached;
+        draft.hints = self.hints;
+        // A lesson explains its answers one by one instead.
+        draft.graded = self.exercise.is_challenge() && self.is_unchanged_since_submission(session);
+        draft.picked.clone_from(&self.picked);
+        draft.picked.retain(|question, _| !self.answers.contains_key(question));
+        draft.answers.clone_from(&self.answers);
+        draft.attempt = attempt.unwrap_or_default();
+        (self.saved_draft.as_ref() != Some(&draft)).then_some(draft)
     }
 
     /// The questions of the current step.
@@ -354,11 +319,17 @@ impl Opened {
         true
     }
 
-    /// The commands, settings and answers so far, ready for grading.
-    pub(crate) fn submission(&self, session: &Session) -> Submission {
+    /// The locked-in answers to the graded questions.
+    pub(crate) fn answered(&self) -> Submission {
         let mut submission = Submission::new(&self.exercise);
         submission.answers.clone_from(&self.answers);
         submission.answers.retain(|id, _| self.exercise.asked().any(|question| question.id == *id));
+        submission
+    }
+
+    /// The commands, settings and answers so far, ready for grading.
+    pub(crate) fn submission(&self, session: &Session) -> Submission {
+        let mut submission = self.answered();
         if !self.exercise.kind.is_of_questions() {
             let given = self.exercise.scenario.overrides.len();
             submission.overrides = session.scenario().overrides.iter().skip(given).cloned().collect();
@@ -411,6 +382,13 @@ impl Opened {
         is_open.then(|| {
             let state = if self.explains_answers() { "unlock after you answer" } else { "are locked in an assessment" };
             format!("“Why?” and “What if” {state}, because they would give the answer away.")
+        })
+    }
+
+    /// Why the run can't leave the page, where it would play on beyond the question; `None` if it can.
+    pub(crate) fn sharing_lock(&self) -> Option<String> {
+        (!self.explains_answers() && !self.exercise.questions.is_empty()).then(|| {
+            "Sharing and exporting are locked in an assessment, because they would give the answer away.".into()
         })
     }
 

@@ -1,9 +1,9 @@
-//! Where the progress of one course is stored. Stored text that this page can't read is backed up before it is replaced.
+//! Where the progress of one course is stored. Other tabs store it there too, so a save first merges what is stored.
+//! Text that this page can't read is backed up before it is replaced.
 
-use replicarium_course::Submission;
+use replicarium_course::progress::{Learner, Progress, StoredProgress};
 
 use crate::browser::{dom, embedding, persistence};
-use crate::course::progress::Progress;
 
 /// The prefix that identifies progress of any version in a frame's name.
 const HELD_PREFIX: &str = "progress = ";
@@ -15,30 +15,52 @@ const DRAFTS_PREFIX: &str = "# drafts: ";
 pub(crate) struct ProgressStore {
     /// The key in local storage. A draft has none, and is not stored.
     key: Option<String>,
-    /// The last text known to be readable, which needs no second check.
-    checked: Option<String>,
+    /// The last text that was merged or written, which holds nothing new.
+    known: Option<String>,
     /// The texts that could not be read in full, oldest first.
     unreadable: Vec<String>,
     /// Whether the stored text is unreadable and has no backup, so that nothing may replace it.
     is_blocked: bool,
+    /// Whether the browser refused the last save.
+    has_failed: bool,
 }
 
 impl ProgressStore {
     /// Opens the store, and returns as much of its progress as can be read.
     pub(crate) fn open(key: Option<String>) -> (Self, Progress) {
         let mut store = Self { key, ..Self::default() };
-        store.unreadable = (0..).map_while(|number| storage()?.get_item(&store.backup_key(number)?).ok()?).collect();
-        store.back_up_unreadable();
-        let progress = store.text().and_then(|text| Progress::read(&text).ok()).unwrap_or_default();
+        let mut progress = Progress::default();
+        // A tab of an earlier release can't read this one's progress, and backs it up before it replaces it.
+        for text in store.backups() {
+            match read(&text).filter(|stored| stored.is_whole) {
+                Some(stored) => merge(&mut progress, stored),
+                None => store.unreadable.push(text),
+            }
+        }
+        store.load(&mut progress);
         (store, progress)
     }
 
+    /// Merges what is stored now into the progress. Returns whether the stored text lacks a part of the result.
+    pub(crate) fn load(&mut self, progress: &mut Progress) -> bool {
+        let Some(text) = self.text().filter(|text| self.known.as_ref() != Some(text)) else { return false };
+        let stored = read(&text).unwrap_or_default();
+        let is_whole = stored.is_whole;
+        let before = stored.progress.clone();
+        merge(progress, stored);
+        self.is_blocked = !is_whole && self.back_up(&text).is_none();
+        if !is_whole && !self.unreadable.contains(&text) {
+            self.unreadable.push(text.clone());
+        }
+        self.known = (!self.is_blocked).then_some(text);
+        is_whole && before != *progress
+    }
+
     /// Stores the progress and reports it to an embedding page, unless that would destroy unreadable text.
-    pub(crate) fn save(&mut self, progress: &Progress) {
-        // Another tab, perhaps of a newer version, may have written since the store was opened.
-        self.back_up_unreadable();
+    pub(crate) fn save(&mut self, progress: &mut Progress, learner: &Learner) {
+        self.load(progress);
         if !self.is_blocked {
-            self.write(progress);
+            self.write(progress, learner);
         }
     }
 
@@ -52,16 +74,27 @@ impl ProgressStore {
         self.is_blocked
     }
 
+    /// Whether the browser refused the last save.
+    pub(crate) fn has_failed(&self) -> bool {
+        self.has_failed
+    }
+
     /// Deletes the unreadable texts, and stores this progress in their place.
-    pub(crate) fn delete_unreadable(&mut self, progress: &Progress) {
-        for number in 0..self.unreadable.len() {
-            if let (Some(storage), Some(key)) = (storage(), self.backup_key(number)) {
-                storage.remove_item(&key).ok();
-            }
-        }
+    pub(crate) fn delete_unreadable(&mut self, progress: &mut Progress, learner: &Learner) {
+        self.load(progress);
         self.unreadable.clear();
         self.is_blocked = false;
-        self.write(progress);
+        self.replace_backups(&[]);
+        self.write(progress, learner);
+    }
+
+    /// The text for an embedding page, which keeps the ID of the student's workshop drafts.
+    pub(crate) fn with_drafts_id(text: String) -> String {
+        let held = embedding::held(HELD_PREFIX).unwrap_or_default();
+        match held.lines().find(|line| line.starts_with(DRAFTS_PREFIX)) {
+            Some(line) => text.replacen('\n', &format!("\n{line}\n"), 1),
+            None => text,
+        }
     }
 
     fn text(&self) -> Option<String> {
@@ -69,47 +102,61 @@ impl ProgressStore {
         embedding::held(HELD_PREFIX).or_else(|| storage()?.get_item(key).ok()?)
     }
 
-    fn write(&mut self, progress: &Progress) {
+    fn write(&mut self, progress: &Progress, learner: &Learner) {
         let Some(key) = &self.key else { return };
-        let mut text = progress.text();
-        if let Some(held) = embedding::held(HELD_PREFIX) {
-            text = with_drafts_id(text, &held);
+        let text = Self::with_drafts_id(progress.text_with_summary(learner));
+        if is_held() {
             embedding::hold(&text);
-        } else if let Some(storage) = storage() {
-            storage.set_item(key, &text).ok();
+        } else if dom::window().is_some() {
+            self.has_failed = storage().is_none_or(|storage| storage.set_item(key, &text).is_err());
             if progress.has_work() {
                 persistence::request();
             }
+            if !self.has_failed {
+                self.delete_merged_backups(progress);
+            }
         }
         embedding::emit("replicarium-progress", &text);
-        self.checked = Some(text);
+        self.known = Some(text);
     }
 
-    fn back_up_unreadable(&mut self) {
-        self.is_blocked = false;
-        let Some(text) = self.text().filter(|text| self.checked.as_ref() != Some(text)) else { return };
-        if is_fully_readable(&text) {
-            self.checked = Some(text);
-            return;
+    fn backups(&self) -> Vec<String> {
+        (0..).map_while(|number| storage()?.get_item(&self.backup_key(number)?).ok()?).collect()
+    }
+
+    /// Deletes the backups that add nothing to this progress.
+    fn delete_merged_backups(&self, progress: &Progress) {
+        let is_merged = |text: &String| {
+            read(text).filter(|stored| stored.is_whole).is_some_and(|stored| {
+                let mut merged = progress.clone();
+                merge(&mut merged, stored);
+                merged == *progress
+            })
+        };
+        let mut backups = self.backups();
+        let count = backups.len();
+        backups.retain(|text| self.unreadable.contains(text) || !is_merged(text));
+        if backups.len() < count {
+            self.replace_backups(&backups);
         }
-        self.is_blocked = self.back_up(&text).is_none();
-        if !self.unreadable.contains(&text) {
-            self.unreadable.push(text);
+    }
+
+    fn replace_backups(&self, texts: &[String]) {
+        for number in 0..self.backups().len() {
+            if let (Some(storage), Some(key)) = (storage(), self.backup_key(number)) {
+                storage.remove_item(&key).ok();
+            }
+        }
+        for text in texts {
+            self.back_up(text);
         }
     }
 
     /// Copies a text to the first free backup key, unless a backup has it already.
     fn back_up(&self, text: &str) -> Option<()> {
-        let storage = storage()?;
-        let mut number = 0;
-        loop {
-            let key = self.backup_key(number)?;
-            match storage.get_item(&key).ok()? {
-                None => return storage.set_item(&key, text).ok(),
-                Some(backup) if backup == text => return Some(()),
-                Some(_) => number += 1,
-            }
-        }
+        let backups = self.backups();
+        let key = self.backup_key(backups.len())?;
+        if backups.iter().any(|backup| backup == text) { Some(()) } else { storage()?.set_item(&key, text).ok() }
     }
 
     /// Progress that an embedding page holds has no backups: the next user of this browser must not find it.
@@ -127,38 +174,18 @@ pub(crate) fn is_held() -> bool {
     embedding::held(HELD_PREFIX).is_some()
 }
 
-/// Carries the ID of the student's workshop drafts over from the previous text.
-fn with_drafts_id(text: String, previous: &str) -> String {
-    match previous.lines().find(|line| line.starts_with(DRAFTS_PREFIX)) {
-        Some(line) => text.replacen('\n', &format!("\n{line}\n"), 1),
-        None => text,
-    }
+fn read(text: &str) -> Option<StoredProgress> {
+    StoredProgress::read("progress.toml", text).ok()
 }
 
-/// Whether reading a text and storing it again loses neither an exercise nor an attempt.
-fn is_fully_readable(text: &str) -> bool {
-    Progress::read_all(text).is_ok_and(|progress| {
-        progress.kept.values().all(|kept| {
-            kept.has_known_step()
-                && (kept.attempt.is_empty() || Submission::read("attempt.toml", &kept.attempt).is_ok())
-        })
-    })
+fn merge(progress: &mut Progress, stored: StoredProgress) {
+    if stored.is_version_1 {
+        progress.import(stored.progress);
+    } else {
+        progress.merge(stored.progress);
+    }
 }
 
 fn storage() -> Option<web_sys::Storage> {
     dom::window()?.local_storage().ok().flatten()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn text_with_any_part_that_would_be_lost_is_unreadable() {
-        let with = |fields: &str| format!("progress = 1\n[exercise.a]\nseed = 1\n{fields}");
-        assert!(is_fully_readable(&with("step = \"work\"")));
-        for text in [with("step = \"review\""), with("step = \"work\"\nattempt = \"?\""), "progress = 2".to_owned()] {
-            assert!(!is_fully_readable(&text), "{text}");
-        }
-    }
 }

@@ -1,7 +1,8 @@
 //! A course's workshop task: the workshop's own page in a frame. `static/workshop/course.js` is the other half.
 
 use gloo::events::EventListener;
-use replicarium_course::{CriterionGrade, Entry, Exercise, Grade, Submission};
+use replicarium_course::progress::Standing;
+use replicarium_course::{CriterionGrade, Entry, Exercise, Grade};
 use serde::Deserialize;
 use wasm_bindgen::JsCast as _;
 use web_sys::CustomEvent;
@@ -9,7 +10,6 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::browser::dom;
-use crate::course::progress::Best;
 use crate::course::{CourseAct, address, assignment, next_exercise_label};
 use crate::labels::Shared;
 
@@ -61,7 +61,8 @@ pub(crate) struct Props {
     /// The task's number in its course, as a label.
     pub(crate) position: Option<String>,
     pub(crate) drafts_scope: Option<String>,
-    pub(crate) best: Option<Best>,
+    pub(crate) drafts_student: Option<String>,
+    pub(crate) standing: Standing,
     pub(crate) name: Option<String>,
     pub(crate) next_exercise: Option<Entry>,
     /// Shown below the toolbar.
@@ -71,7 +72,7 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn WorkshopTask(props: &Props) -> Html {
-    let Props { exercise, position, drafts_scope, best, name, next_exercise, notices, act } = props;
+    let Props { exercise, position, drafts_scope, drafts_student, standing, name, next_exercise, notices, act } = props;
     use_effect_with(act.clone(), |act| {
         let act = act.clone();
         let report = move |event: &Event| {
@@ -82,13 +83,11 @@ pub(crate) fn WorkshopTask(props: &Props) -> Html {
         let listener = dom::window().map(|window| EventListener::new(&window, "replicarium-checked", report));
         move || drop(listener)
     });
-    let summary = best.as_ref().map_or_else(
+    let summary = standing.score().map_or_else(
         || "Your code counts once you press “Try to break it”.".to_owned(),
-        |best| {
-            format!("Your best code has {} of {} points, and counts for the course.", best.score, exercise.maximum())
-        },
+        |score| format!("Your best code has {score}, and counts for the course."),
     );
-    let code = best.as_ref().and_then(|best| Submission::read("best.toml", &best.submission).ok()?.code());
+    let code = standing.best_submission(None).and_then(|(best, _)| best.code());
     let query = if assignment::is_assessment() { "?feedback=assessment" } else { "" };
     html! {
         <div class="page on-lesson">
@@ -107,7 +106,7 @@ pub(crate) fn WorkshopTask(props: &Props) -> Html {
             </div>
             <iframe class="workshop-frame" title={exercise.title.clone()} data-testid="workshop" allow="clipboard-write"
                 data-id={exercise.id.clone()} data-exercise={exercise.source.to_string()} data-code={code} data-name={name.clone()}
-                data-course={drafts_scope.clone()} src={format!("workshop/index.html{query}#{}", exercise.id)} />
+                data-course={drafts_scope.clone()} data-learner={drafts_student.clone()} src={format!("workshop/index.html{query}#{}", exercise.id)} />
         </div>
     }
 }

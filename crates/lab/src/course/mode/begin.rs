@@ -12,8 +12,8 @@ use replicarium_session::{Opening, Session};
 use super::state::{CourseState, StartingExercise};
 use crate::act::{Act, PlaybackAct, Tab};
 use crate::browser::{dom, embedding};
+use crate::course::CourseAct;
 use crate::course::opened::Opened;
-use crate::course::{CourseAct, assignment};
 use crate::effect::{Effect, Effects, Notification, Trigger};
 use crate::labels::Shared;
 
@@ -33,21 +33,21 @@ impl CourseState {
         if opened.exercise.is_challenge() {
             opened.history = history(&opened.exercise).map(Shared::new);
         }
-        let kept = self.progress.kept.get(&opened.exercise.id);
+        let standing = self.progress.standing(&self.stored_learner(), &opened.exercise.id);
         let mut attempt = None;
-        match (initial, kept) {
+        match (initial, standing.draft()) {
             (InitialState::Submitted(submission), _) => {
                 attempt = Some(submission.clone());
                 opened.review(submission);
             }
-            (InitialState::Saved, Some(kept)) => {
-                opened.restore(kept);
-                attempt = Submission::read("attempt.toml", &kept.attempt).ok();
+            (InitialState::Saved, Some(draft)) => {
+                opened.restore(draft);
+                attempt = Submission::read("attempt.toml", &draft.attempt).ok();
             }
-            (InitialState::Fresh, Some(kept)) => opened.follow(kept),
-            (InitialState::Saved | InitialState::Fresh, None) => {}
+            (InitialState::Saved, None) | (InitialState::Fresh, _) => {}
         }
-        opened.resume_streak(kept, assignment::assigned(&opened.exercise, self.progress.student.as_deref()));
+        opened.generation = self.progress.generation();
+        opened.set_standing(standing);
         let (opening, last_command) = resume(&opened, attempt);
         out.open(&opened.exercise.title, opening, |run, out| {
             out.send(Act::Course(CourseAct::RunOpened(Box::new(run.session))));
@@ -59,8 +59,6 @@ impl CourseState {
     pub(super) fn run_opened(&mut self, session: Box<Session>, out: &mut Effects) {
         let Some(StartingExercise { opened, last_command }) = self.starting.take() else { return };
         let id = &opened.exercise.id;
-        let previous = self.progress.last.replace(id.clone());
-        let is_another = previous.is_some_and(|previous| previous != *id) && opened.submitted.is_none();
         if opened.exercise.kind == Kind::Lesson {
             self.lesson = Some(id.clone());
         }
@@ -73,19 +71,18 @@ impl CourseState {
         out.send(Act::Playback(PlaybackAct::ResetSpeed));
         out.pause();
         out.later(Act::Measure);
-        out.send(Act::Course(CourseAct::AttemptBegun { is_another }));
+        out.send(Act::Course(CourseAct::AttemptBegun));
     }
 
-    pub(super) fn attempt_begun(&mut self, is_another: bool, session: &Session, out: &mut Effects) {
+    pub(super) fn attempt_begun(&mut self, session: &Session, out: &mut Effects) {
         let Some(exercise) = self.opened.as_ref().map(|opened| opened.exercise.clone()) else { return };
         self.hand_over(session);
-        if is_another && self.unsaved_attempt(session).is_none() {
-            // The work is saved already, but not which exercise was opened last.
-            self.store();
+        if self.opened.as_ref().is_some_and(|opened| opened.submitted.is_none()) {
+            self.change_progress(|progress, learner, now| progress.open(learner, &exercise, now));
         }
-        self.save_attempt(session);
         self.decide_slice(out);
         self.grade_again(session, out);
+        self.save_draft(session);
         embedding::emit("replicarium-opened", &exercise.id);
         // The heading is read as it gets the focus, and the scenario's own name would only confuse.
         out.notify(Notification::ClearAnnouncements);
@@ -94,11 +91,16 @@ impl CourseState {
     }
 
     pub(super) fn close_exercise(&mut self, session: &Session, out: &mut Effects) {
-        self.save_attempt(session);
+        self.save_draft(session);
+        self.close_without_saving(out);
+    }
+
+    pub(super) fn close_without_saving(&mut self, out: &mut Effects) {
         self.opened = None;
         self.workshop = None;
         self.grading = None;
         self.simple_run = None;
+        self.report_to_platform();
         out.push(Effect::EndAttempt);
     }
 }

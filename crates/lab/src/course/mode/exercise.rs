@@ -13,17 +13,13 @@ use crate::effect::{Effect, Effects, Notification};
 use crate::labels::Shared;
 
 impl CourseState {
-    pub(super) fn work(
-        &mut self,
-        act: ExerciseAct,
-        session: &Session,
-        unapplied: &[(String, String)],
-        out: &mut Effects,
-    ) {
+    pub(super) fn work(&mut self, act: ExerciseAct, unapplied: &[(String, String)], out: &mut Effects) {
+        if self.follow_storage(out) {
+            return;
+        }
         match (act, &mut self.opened) {
             (ExerciseAct::Name(name), _) => {
-                self.progress.name = Some(name.trim().to_owned()).filter(|name| !name.is_empty());
-                self.store();
+                self.change_progress(|progress, learner, now| progress.set_name(learner, name.trim(), now));
             }
             (_, None) => {}
             (ExerciseAct::Pick(question, answer), Some(opened)) => {
@@ -54,7 +50,7 @@ impl CourseState {
                 self.begin_exercise(exercise, InitialState::Fresh, out);
                 out.announce("The exercise has restarted.");
             }
-            (ExerciseAct::HandIn(delivery), Some(_)) => self.deliver_submission(delivery, session, out),
+            (ExerciseAct::HandIn(delivery), Some(_)) => self.deliver_submission(delivery, out),
         }
         out.send(Act::Course(CourseAct::Save));
     }
@@ -105,7 +101,6 @@ impl CourseState {
 fn reach(opened: &mut Opened, step: Step, out: &mut Effects) {
     opened.step = step;
     opened.reached = opened.reached.max(step);
-    opened.done |= step >= Step::Why && step != Step::Work;
     out.focus(match step {
         Step::Observe => ".lesson-go",
         // They get their ID once all have arrived.

@@ -1,6 +1,6 @@
 //! Grades an attempt in slices.
 
-use replicarium_course::{Grading, Secret, Submission};
+use replicarium_course::{Grade, Grading, Secret, Submission, grade};
 use replicarium_report::GradeReport;
 use replicarium_session::Session;
 use serde::Serialize;
@@ -8,8 +8,7 @@ use serde::Serialize;
 use super::state::CourseState;
 use crate::act::Act;
 use crate::browser::{dom, embedding};
-use crate::course::progress::Best;
-use crate::course::{CourseAct, assignment, progress_store};
+use crate::course::{CourseAct, assignment};
 use crate::effect::Effects;
 use crate::labels::Shared;
 
@@ -42,43 +41,45 @@ pub(super) struct StreakResult {
 }
 
 impl CourseState {
-    /// What to hand in after this try, and its text.
-    pub(super) fn to_hand_in(&self, latest: Submission) -> Option<(Submission, String)> {
-        let (submission, mut provenance) = self.opened.as_ref()?.to_hand_in(latest);
-        provenance.student = assignment::student(self.progress.student.as_deref());
-        let text = submission.text_with_provenance(&provenance)?;
-        Some((submission, text))
-    }
-
     pub(super) fn grade_attempt(&mut self, session: &Session, out: &mut Effects) {
         if self.simple_run.is_none() {
             self.switch_view(false, session, out);
         }
-        if let Some(submission) = self.submission(session)
-            && let Some(opened) = &mut self.opened
-        {
-            opened.count_answers(&submission);
-            self.grade(&submission, out);
+        let Some((opened, submission)) = self.opened.as_ref().zip(self.submission(session)) else { return };
+        if opened.exercise.kind.is_of_questions() && opened.submitted.is_none() {
+            let exercise = opened.exercise.clone();
+            self.change_progress(|progress, learner, now| {
+                progress.submit_answers(learner, &exercise, &submission, now)
+            });
         }
+        self.grade(&submission, out);
     }
 
-    /// Grades a submission file as it is, or regrades a resumed attempt that was graded before.
+    /// Grades a submission file as it is, a resumed attempt that was graded before, or answers that have no grade yet.
     pub(super) fn grade_again(&mut self, session: &Session, out: &mut Effects) {
-        let Some(opened) = &self.opened else { return };
+        let Some(opened) = &mut self.opened else { return };
         if let Some(submission) = opened.submitted.clone() {
-            self.grade(&submission, out);
-        } else if opened.is_regrade
-            && let Some(submission) = self.submission(session)
+            return self.grade(&submission, out);
+        }
+        let exercise = opened.exercise.clone();
+        let ungraded = opened.standing.ungraded(&exercise);
+        opened.is_regrade |= ungraded.is_some() && opened.standing.is_latest(&exercise, &opened.answered());
+        let is_regrade = opened.is_regrade;
+        if let Some(earlier) = ungraded.filter(|ungraded| *ungraded != opened.answered() || !is_regrade)
+            && let Ok(mut grade) = grade(&exercise, &earlier)
         {
+            self.change_progress(|progress, learner, _| {
+                progress.grade_answers(learner, &exercise, &earlier, &mut grade)
+            });
+        }
+        if is_regrade && let Some(submission) = self.submission(session) {
             self.grade(&submission, out);
         }
     }
 
     /// The learner's attempt, with the name if one was typed.
-    pub(super) fn submission(&self, session: &Session) -> Option<Submission> {
-        let mut submission = self.opened.as_ref()?.submission(session);
-        submission.name.clone_from(&self.progress.name);
-        Some(submission)
+    fn submission(&self, session: &Session) -> Option<Submission> {
+        Some(Submission { name: self.name(), ..self.opened.as_ref()?.submission(session) })
     }
 
     fn grade(&mut self, submission: &Submission, out: &mut Effects) {
@@ -127,42 +128,52 @@ impl CourseState {
         }
     }
 
+    /// Adds a grade to the student's progress. Returns the result for an embedding page, if it is new and counts.
+    fn record_grade(&mut self, submission: &Submission, grade: &mut Grade) -> Option<SubmissionResult> {
+        let opened = self.opened.as_ref().filter(|opened| opened.submitted.is_none())?;
+        let exercise = opened.exercise.clone();
+        let text = if exercise.kind.is_of_questions() {
+            // Practice has no result, and a regraded try has had its own, unless a reload interrupted the grading.
+            let is_new =
+                !opened.counting.is_practice && (!opened.is_regrade || opened.standing.ungraded(&exercise).is_some());
+            self.change_progress(|progress, learner, _| progress.grade_answers(learner, &exercise, submission, grade));
+            let latest = self.standing(&exercise.id).latest_submission(&exercise);
+            is_new.then(|| latest.and_then(|(latest, provenance)| latest.text_with_provenance(&provenance)))?
+        } else if opened.is_regrade {
+            self.change_progress(|progress, learner, _| progress.regrade_attempt(learner, submission, grade));
+            return None;
+        } else {
+            self.change_progress(|progress, learner, now| {
+                progress.submit_attempt(learner, &exercise, submission, grade, now)
+            })
+        };
+        let opened = self.opened.as_ref()?;
+        let counting = &opened.counting;
+        Some(SubmissionResult {
+            grade: GradeReport::from(&*grade),
+            submission: text,
+            tries: opened.standing.tries(),
+            streak: counting.needed.map(|needed| StreakResult { length: counting.length, needed }),
+            r#final: exercise.kind.is_of_questions() && counting.needed.is_none(),
+        })
+    }
+
     fn finish_grading(&mut self, session: &Session, out: &mut Effects) {
         let Some(mut grading) = self.grading.take() else { return };
         let counterexamples = grading.take_counterexamples().into_iter().collect();
         let submission = grading.submission().clone();
         let mut grade = grading.finish();
+        let result = self.record_grade(&submission, &mut grade);
         let Some(opened) = &mut self.opened else { return };
-        let is_new = opened.count_grade(&submission, &mut grade);
         let is_lesson = !opened.exercise.is_challenge();
         let is_regrade = std::mem::take(&mut opened.is_regrade);
-        let counting = opened.counting.clone();
-        let mut result = SubmissionResult {
-            grade: GradeReport::from(&grade),
-            submission: None,
-            tries: opened.tries,
-            streak: counting.needed.map(|needed| StreakResult { length: counting.length(), needed }),
-            r#final: counting.streak.is_some() && counting.needed.is_none(),
-        };
+        let is_practice = opened.counting.is_practice;
         let message = format!("{}.", opened.headline(&grade));
         opened.graded = None;
-        opened.done |= grade.passed;
-        let is_best = !opened.exercise.kind.is_of_questions()
-            && (opened.score.maximum != grade.maximum || opened.score.points < grade.score);
-        if (is_lesson || is_best) && is_new {
-            opened.score.points = grade.score;
-            opened.score.maximum = grade.maximum;
-        }
         opened.grade = Some(Shared::new(grade));
         opened.counterexamples = Shared::new(counterexamples);
-        result.submission = self.to_hand_in(submission).map(|(_, text)| text);
-        if let Some(submission) = result.submission.clone()
-            && let Some(opened) = &mut self.opened
-        {
-            opened.keep_if_best(Best { score: result.grade.score, submission });
-        }
-        self.save_attempt(session);
-        if is_new {
+        self.save_draft(session);
+        if let Some(result) = result {
             result.emit();
         }
         // A lesson explains its answers one by one instead.
@@ -174,8 +185,8 @@ impl CourseState {
             }
             let target = if is_wrong { ".judged.wrong" } else { "[data-testid='grade'] h2" };
             out.dom(move || dom::focus_and_scroll_later(target));
-        } else if is_lesson && counting.is_practice && progress_store::is_held() {
-            out.info("This try is practice. Only your first answer counts for the score.");
+        } else if is_lesson && is_practice {
+            out.info("This try is practice. Only your first answer counts for your mark.");
         }
     }
 

@@ -39,6 +39,7 @@ impl CourseState {
             Ok(LoadedCourse { map, outline }) => {
                 self.map = Some(Shared::new(map));
                 self.outline = outline;
+                self.report_to_platform();
             }
             Err(failure) => {
                 self.error = Some(failure.map_message(|error| format!("The course can't be opened: {error}.")));
@@ -68,7 +69,7 @@ impl CourseState {
             _ => failure,
         });
         let read = result.and_then(|text| Exercise::parse(&format!("{id}.toml"), &text).map_err(LoadError::from));
-        let typed = self.progress.student.as_deref();
+        let learner = self.stored_learner();
         match (&read, &submitted) {
             (Ok(exercise), Some(submission)) if submission.revision < exercise.revision && !is_revision => {
                 let name = revision_name(id, submission.revision);
@@ -76,20 +77,25 @@ impl CourseState {
                 self.is_loading_revision = true;
                 return self.fetch_text(id.to_owned(), name, out);
             }
-            (Ok(exercise), None) if exercise.is_workshop_task() => {
-                self.loading_id = None;
-                return self.begin_workshop(exercise.clone(), session, out);
-            }
-            (Ok(_), None) if assignment::key().is_some() && assignment::student(typed).is_none() => {
-                self.loading_id = None;
-                return self.ask_student(session, out);
-            }
             _ => self.loading_id = None,
+        }
+        if let (Ok(exercise), None) = (&read, &submitted) {
+            match learner.assigned_student() {
+                None if learner.is_assigned() => return self.ask_student(session, out),
+                // The ID may come from the address.
+                Some(student) if self.progress.student() != Some(student) => {
+                    self.change_progress(|progress, _, now| progress.set_student(student, now));
+                }
+                _ => {}
+            }
+            if exercise.is_workshop_task() {
+                return self.begin_workshop(exercise, session, out);
+            }
         }
         let drawn = read.and_then(|exercise| {
             let seed = match &submitted {
                 Some(submission) => submission.check_belongs("the submission", &exercise).map(|()| submission.seed),
-                None => Ok(assignment::seed(&exercise, typed, self.progress.kept.get(id))),
+                None => Ok(assignment::seed(&exercise, &self.progress.standing(&learner, id))),
             };
             seed.and_then(|seed| exercise.drawn(seed)).map_err(LoadError::from)
         });
@@ -140,8 +146,7 @@ impl CourseState {
 
     pub(super) fn set_student(&mut self, typed: &str, out: &mut Effects) {
         let Some(student) = assignment::student_id(typed) else { return out.error("Enter your student ID first.") };
-        self.progress.student = Some(student);
-        self.store();
+        self.change_progress(|progress, _, now| progress.set_student(&student, now));
         // The address still names the exercise that the student wanted.
         out.send(Act::HashChanged);
     }

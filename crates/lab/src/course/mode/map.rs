@@ -8,10 +8,9 @@ use super::state::CourseState;
 use crate::act::Act;
 use crate::act::load_error::LoadError;
 use crate::browser::{dom, files};
-use crate::course::opened::Step;
-use crate::course::progress::ExerciseProgress;
 use crate::course::source::{self, Source};
-use crate::course::{CourseAct, address, hand_in, progress_store};
+use crate::course::status::{self, Status};
+use crate::course::{CourseAct, address, hand_in, platform, progress_store};
 use crate::editor;
 
 /// The kinds of challenges, with what they ask for.
@@ -48,7 +47,7 @@ pub(super) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
                     <p key="origin" class="origin" data-testid="origin">{ "This course is not part of Replicarium. It comes from " }<b>{ origin }</b>{ ". " }{ built_in(state, act) }</p>
                 }
                 { parts(course, state) }
-                <div key="hand-in">{ hand_in::whole_course(course, &state.progress, act) }</div>
+                <div key="hand-in">{ hand_in::whole_course(course, &state.progress, &state.learner(), act) }</div>
                 if !source::is_course_site() { { for_teachers(act) } }
             </div>
             if !course.is_sequence() {
@@ -120,40 +119,20 @@ fn for_teachers(act: &Callback<Act>) -> Html {
     }
 }
 
-/// An exercise's status on the map.
-struct Status {
-    mark: &'static str,
-    class: &'static str,
-    word: String,
+fn status_of(entry: &Entry, state: &CourseState) -> Status {
+    Status::of(&state.standing(&entry.id), entry.kind)
 }
 
-fn status_of(kept: Option<&ExerciseProgress>) -> Status {
-    let (mark, class, word) = match kept {
-        Some(kept) if kept.done && Step::of(&kept.step) == Some(Step::Work) => ("✓", "done", "finished".to_owned()),
-        Some(kept) if kept.done && kept.right < kept.asked => {
-            ("•", "done partly", format!("finished, {} of {} correct", kept.right, kept.asked))
-        }
-        Some(kept) if kept.done && kept.asked > 0 => ("✓", "done", "finished, all correct".to_owned()),
-        Some(kept) if kept.done => ("✓", "done", "finished".to_owned()),
-        Some(kept) => {
-            let step = Step::of(&kept.step).filter(|step| *step != Step::Work);
-            let word = match (step, kept.tries) {
-                (Some(step), _) => format!("step {}", step.number()),
-                (None, 0) => "started".to_owned(),
-                (None, 1) => "1 attempt".to_owned(),
-                (None, tries) => format!("{tries} attempts"),
-            };
-            ("▶", "begun", word)
-        }
-        None => ("", "open", String::new()),
-    };
-    Status { mark, class, word }
+/// How many of these exercises are finished or solved.
+fn done<'a>(entries: impl IntoIterator<Item = &'a Entry>, state: &CourseState) -> usize {
+    entries.into_iter().filter(|entry| state.standing(&entry.id).is_done()).count()
 }
 
 fn on_path(index: usize, entry: &Entry, state: &CourseState) -> Html {
-    let Status { mark, class, word } = status_of(state.progress.kept.get(&entry.id));
-    let word = match state.progress.kept.get(&entry.id).and_then(|kept| kept.best.as_ref()) {
-        Some(best) => format!("{word}, {}", points(best.score, state.outline.weight(&entry.id))),
+    let Status { mark, class, word } = status_of(entry, state);
+    let score = state.standing(&entry.id).score();
+    let word = match score.and_then(|score| status::weighted(score, state.outline.weight(&entry.id))) {
+        Some(weighted) => format!("{word}, {weighted}"),
         None if word.is_empty() => format!("{} min", entry.minutes),
         None => word,
     };
@@ -169,34 +148,24 @@ fn on_path(index: usize, entry: &Entry, state: &CourseState) -> Html {
     }
 }
 
-/// What a score adds to the course's total.
-fn points(score: u32, weight: u32) -> String {
-    let weighted = counted(u64::from(score) * u64::from(weight), "point");
-    match weight {
-        0 => "practice only".to_owned(),
-        1 => weighted,
-        _ => format!("{weighted} ({score} × {weight})"),
-    }
-}
-
 fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &CourseState) -> Html {
     let of_kind: Vec<&Entry> = course.entries.iter().filter(|entry| entry.kind == kind).collect();
     if of_kind.is_empty() {
         return Html::default();
     }
-    let done = state.progress.done(of_kind.iter().map(|entry| entry.id.as_str()));
+    let done = done(of_kind.iter().copied(), state);
     html! {
         <section key={title.to_owned()} class="kind" aria-label={title.to_owned()}>
             <h3><b>{ title }</b>{ " " }<small>{ about }</small><span class="count">{ format!("{done} of {}", of_kind.len()) }</span></h3>
             <ul>
                 { for of_kind.into_iter().map(|entry| {
-                    let Status { mark, class, word } = status_of(state.progress.kept.get(&entry.id));
+                    let Status { mark, class, word } = status_of(entry, state);
                     html! {
                         <li key={entry.id.clone()} class={class}>
                             <a href={address(Some(&entry.id))} title={entry.summary.clone()} data-testid={format!("challenge-{}", entry.id)}>
                                 <span key="mark" class="state-mark" aria-hidden="true">{ mark }</span>
                                 <span key="title">{ &entry.title }</span>
-                                <small key="state">{ if class == "done" { "solved".to_owned() } else { word } }</small>
+                                <small key="state">{ word }</small>
                             </a>
                         </li>
                     }
@@ -208,12 +177,12 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
 
 /// The link to the last unfinished exercise, or else to the next one.
 fn continue_link(state: &CourseState, course: &Course) -> Html {
-    let last = state.progress.last.as_ref().and_then(|id| course.entry(id));
-    let is_open = |entry: &&Entry| state.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
+    let last = state.progress.last().and_then(|id| course.entry(id));
+    let is_open = |entry: &&Entry| !state.standing(&entry.id).is_done();
     let has_lessons = course.lessons().next().is_some();
     let next =
         || if has_lessons { path(course).into_iter().find(is_open) } else { course.entries.iter().find(is_open) };
-    let stopped = last.filter(|entry| state.progress.kept.get(&entry.id).is_some_and(|kept| !kept.done));
+    let stopped = last.filter(is_open);
     let Some(entry) = stopped.or_else(next) else {
         let praise = match path(course).iter().all(|entry| entry.kind == Kind::Lesson) {
             _ if !has_lessons => "You have solved every challenge.",
@@ -222,7 +191,7 @@ fn continue_link(state: &CourseState, course: &Course) -> Html {
         };
         return html! { <p key="all" class="go-on">{ praise }</p> };
     };
-    let Status { word, .. } = status_of(state.progress.kept.get(&entry.id));
+    let Status { word, .. } = status_of(entry, state);
     let (label, status) = if word.is_empty() {
         ("Start", format!("{} min", entry.minutes))
     } else {
@@ -245,9 +214,9 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
         Callback::from(move |_: MouseEvent| act.emit(Act::Course(make())))
     };
     let lessons = course.lessons().count();
-    let of_lessons = state.progress.done(course.lessons().map(|entry| entry.id.as_str()));
+    let of_lessons = done(course.lessons(), state);
     let all = course.entries.len();
-    let of_all = state.progress.done(course.entries.iter().map(|entry| entry.id.as_str()));
+    let of_all = done(&course.entries, state);
     let taken = |list: Vec<web_sys::File>| Act::Course(CourseAct::Import(list));
     html! {
         <>
@@ -262,7 +231,7 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
                 <button key="sure" class="danger" data-testid="progress-erase-sure" onclick={emit(|| CourseAct::Erase(true))}>{ "Erase everything" }</button>
                 // It takes the place of the button just clicked, so that a double click does no harm.
                 <button key="keep" data-testid="progress-keep" onclick={emit(|| CourseAct::Erase(false))}>{ "Cancel" }</button>
-            } else {
+            } else if !platform::is_present() {
                 <button key="erase" data-testid="progress-erase" onclick={emit(|| CourseAct::Erase(false))}>{ "Erase…" }</button>
             }
         </>
@@ -287,17 +256,5 @@ fn about(course: &Course) -> String {
     match course.lessons().count() {
         0 => course.about.clone(),
         count => format!("{}, about 5 minutes each. {}", counted(count as u64, "lesson"), course.about),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn points_are_weighted() {
-        assert_eq!(points(3, 1), "3 points");
-        assert_eq!(points(3, 2), "6 points (3 × 2)");
-        assert_eq!(points(3, 0), "practice only");
     }
 }

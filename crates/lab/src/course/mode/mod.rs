@@ -9,6 +9,7 @@ mod grading;
 mod intercept;
 mod loading;
 mod map;
+mod progress;
 mod saving;
 mod state;
 mod time_limits;
@@ -91,10 +92,10 @@ impl CourseMode {
             (CourseAct::Student(typed), Some(course)) => course.set_student(&typed, out),
             (CourseAct::Variant, Some(course)) => course.next_variant(out),
             (CourseAct::RunOpened(run), Some(course)) => course.run_opened(run, out),
-            (CourseAct::AttemptBegun { is_another }, Some(course)) => course.attempt_begun(is_another, session, out),
+            (CourseAct::AttemptBegun, Some(course)) => course.attempt_begun(session, out),
             (CourseAct::Attempt(run), Some(course)) => course.take_attempt(run, out),
             (CourseAct::InLab(is_in_lab), Some(course)) => course.switch_view(is_in_lab, session, out),
-            (CourseAct::Exercise(act), Some(course)) => course.work(act, session, unapplied, out),
+            (CourseAct::Exercise(act), Some(course)) => course.work(act, unapplied, out),
             (CourseAct::CodeChecked(json), Some(course)) => course.code_checked(&json),
 
             (CourseAct::Grade, Some(course)) => course.grade_attempt(session, out),
@@ -102,7 +103,8 @@ impl CourseMode {
             (CourseAct::DecideSlice, Some(course)) => course.decide_slice(out),
             (CourseAct::StopGrading, Some(course)) => course.stop_grading(),
 
-            (CourseAct::Save, Some(course)) => course.save_attempt(session),
+            (CourseAct::Save, Some(course)) => course.save_draft(session),
+            (CourseAct::StorageChanged, Some(course)) => drop(course.follow_storage(out)),
             (CourseAct::Erase(false), Some(course)) => course.toggle_erasing(out),
             (CourseAct::Erase(true), Some(course)) => course.erase(out),
             (CourseAct::Export, Some(course)) => course.export_progress(),
@@ -119,7 +121,7 @@ impl CourseMode {
     /// Stores the attempt without a message, for a page that may be unloading.
     pub(crate) fn store_attempt(&self, session: &Session) {
         if let Some(course) = &self.state {
-            course.store_attempt(session);
+            course.store_draft(session);
         }
     }
 
@@ -134,6 +136,7 @@ impl CourseMode {
         out.pause();
         abandon_opening(out);
         let course = self.enter(place == Place::Preview, session, out);
+        course.progress_store.load(&mut course.progress);
         course.confirms_erase = false;
         course.asks_student = false;
         course.is_loading_revision = false;

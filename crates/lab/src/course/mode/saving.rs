@@ -1,50 +1,21 @@
-//! Saves the student's progress and submissions, in the browser and as files.
+//! Erases, imports and exports the student's progress, and saves submissions as files.
 
 use replicarium_course::Submission;
+use replicarium_course::progress::StoredProgress;
 use replicarium_engine::sim::Content;
+use replicarium_engine::text::quoted;
 use replicarium_scenario::Decoded;
-use replicarium_session::Session;
 use replicarium_stage::export::show_to_copy;
 
 use super::state::CourseState;
 use crate::act::Act;
 use crate::act::course::Delivery;
 use crate::browser::files;
-use crate::course::progress::{ExerciseProgress, Progress};
-use crate::course::{CourseAct, assignment};
+use crate::course::CourseAct;
 use crate::effect::Effects;
 use crate::import;
 
-pub(super) struct UnsavedAttempt {
-    id: String,
-    work: ExerciseProgress,
-}
-
 impl CourseState {
-    pub(super) fn save_attempt(&mut self, session: &Session) {
-        if let Some(UnsavedAttempt { id, work }) = self.unsaved_attempt(session) {
-            self.progress.kept.insert(id, work);
-            self.store();
-        }
-    }
-
-    /// Stores the same as [`Self::save_attempt`], for a caller that can't change the page.
-    pub(super) fn store_attempt(&self, session: &Session) {
-        if let Some(UnsavedAttempt { id, work }) = self.unsaved_attempt(session) {
-            let mut progress = self.progress.clone();
-            progress.kept.insert(id, work);
-            self.progress_store.clone().save(&progress);
-        }
-    }
-
-    pub(super) fn unsaved_attempt(&self, session: &Session) -> Option<UnsavedAttempt> {
-        // Someone else's submission is not the learner's own progress.
-        let opened = self.opened.as_ref().filter(|opened| opened.submitted.is_none())?;
-        let id = opened.exercise.id.clone();
-        let work = opened.kept(session);
-        (self.progress.kept.get(&id) != Some(&work)).then_some(UnsavedAttempt { id, work })
-    }
-
     pub(super) fn toggle_erasing(&mut self, out: &mut Effects) {
         self.confirms_erase = !self.confirms_erase;
         out.focus(if self.confirms_erase {
@@ -55,18 +26,14 @@ impl CourseState {
     }
 
     pub(super) fn erase(&mut self, out: &mut Effects) {
-        self.progress = Progress::default();
-        self.store();
+        self.change_progress(|progress, _, _| progress.erase());
         self.confirms_erase = false;
         out.announce("Your progress has been erased.");
         out.focus("[data-testid='progress-erase']");
     }
 
     pub(super) fn export_progress(&self) {
-        files::download(
-            "replicarium-progress.toml",
-            &Content::new(self.progress.clone().without_practice().text().as_bytes()),
-        );
+        files::download("replicarium-progress.toml", &Content::new(self.progress.text().as_bytes()));
     }
 
     pub(super) fn import_progress(&mut self, read: Result<Vec<u8>, String>, out: &mut Effects) {
@@ -76,16 +43,27 @@ impl CourseState {
             Ok(text) if import::is_submission(&text) => {
                 return out.send(Act::Course(CourseAct::OpenSubmission { name: "submission.toml".to_owned(), text }));
             }
-            text => text.and_then(|text| Progress::read(&text)),
+            text => {
+                text.and_then(|text| StoredProgress::read("progress.toml", &text).map_err(|error| error.to_string()))
+            }
         };
         match progress {
-            Ok(progress) => {
-                self.progress.merge(progress);
-                self.store();
-                out.info("Your progress has been imported.");
-            }
+            Ok(stored) => self.import(stored, out),
             Err(error) => out.error(format!("This progress can't be imported: {error}.")),
         }
+    }
+
+    fn import(&mut self, stored: StoredProgress, out: &mut Effects) {
+        let student = stored.progress.student().map(str::to_owned);
+        self.change_progress(|progress, _, _| progress.import(stored.progress));
+        let mut message = "Your progress has been imported.".to_owned();
+        if let Some(student) = student.filter(|student| !self.learner().has_id(student)) {
+            message += &format!(" It belongs to the student ID {}, so it counts only under that ID.", quoted(&student));
+        }
+        if !stored.is_whole {
+            message += " Some unfinished work in it can't be read, so keep the file.";
+        }
+        out.info(message);
     }
 
     pub(super) fn download_unreadable(&mut self) {
@@ -97,33 +75,49 @@ impl CourseState {
     }
 
     pub(super) fn delete_unreadable(&mut self, out: &mut Effects) {
-        self.progress_store.delete_unreadable(&self.progress);
+        let learner = self.learner();
+        self.progress_store.delete_unreadable(&mut self.progress, &learner);
+        self.show_progress();
         self.downloaded_unreadable = 0;
         out.announce("The unreadable progress has been deleted.");
         out.focus("main h1");
     }
 
-    /// Saves the progress in the course's own exercises, which `grade` takes as one submission.
+    /// Saves the student's tries that count, which `grade` takes as one submission.
     pub(super) fn deliver_all(&self, delivery: Delivery, out: &mut Effects) {
-        let Some(map) = &self.map else { return };
-        let mut progress = self.progress.clone();
-        progress.kept.retain(|id, _| map.entry(id).is_some());
-        progress.student = assignment::student(progress.student.as_deref()).or(progress.student);
-        let name = with_student("replicarium-answers", progress.name.as_deref());
-        deliver(delivery, &name, &progress.without_practice().text());
+        let name = with_student("replicarium-answers", self.name().as_deref());
+        deliver(delivery, &name, &self.progress.handed_in(&self.learner(), None).text());
         if delivery == Delivery::Download {
             out.info(format!("Give {name} to your teacher."));
         }
     }
 
-    pub(super) fn deliver_submission(&self, delivery: Delivery, session: &Session, out: &mut Effects) {
-        // The file holds what was graded, even if the student has tried something else since.
-        let last_submission = self.opened.as_ref().and_then(|opened| opened.last_submission.as_deref().cloned());
-        let Some(mut submission) = last_submission.or_else(|| self.submission(session)) else { return };
-        submission.name.clone_from(&self.progress.name);
-        match self.to_hand_in(submission) {
-            Some((submission, text)) => deliver(delivery, &file_name(&submission), &text),
-            None => out.error("A submission can't contain manually started chaos or binary files."),
+    /// Saves the try that gives the open exercise its mark, even if the student has tried something else since.
+    pub(super) fn deliver_submission(&self, delivery: Delivery, out: &mut Effects) {
+        let Some(opened) = &self.opened else { return };
+        let exercise = &opened.exercise;
+        if opened.standing.answers().next().is_none() {
+            return out.error(if exercise.kind.is_of_questions() {
+                "None of your answers that count is saved here, so there is nothing to hand in."
+            } else {
+                "A submission can't contain manually started chaos or binary files."
+            });
+        }
+        let best = opened.standing.best_submission(Some(exercise));
+        let Some((submission, text)) = best.and_then(|(best, provenance)| {
+            let text = best.text_with_provenance(&provenance)?;
+            Some((best, text))
+        }) else {
+            // Only `grade` has the earlier revision from which such an answer's variant follows.
+            let text = self.progress.handed_in(&self.learner(), Some(&exercise.id)).text();
+            return deliver(delivery, &with_student(&exercise.id, self.name().as_deref()), &text);
+        };
+        deliver(delivery, &file_name(&submission), &text);
+        let shown = opened.last_submission.as_deref().cloned().unwrap_or_else(|| opened.answered());
+        if (Submission { name: shown.name.clone(), engine: shown.engine.clone(), ..submission }) != shown
+            && let Some(score) = opened.standing.score()
+        {
+            out.info(format!("The submission holds your earlier try that counts, with {score}."));
         }
     }
 }

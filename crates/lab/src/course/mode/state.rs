@@ -1,12 +1,12 @@
 //! The state of the course: its map, the student's progress, and which exercise is open.
 
+use replicarium_course::progress::Progress;
 use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Kind, Outline, Submission};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 
 use crate::act::load_error::LoadError;
 use crate::course::opened::Opened;
-use crate::course::progress::Progress;
 use crate::course::progress_store::ProgressStore;
 use crate::course::source::{Source, is_course_site};
 use crate::labels::Shared;
@@ -92,11 +92,16 @@ impl CourseState {
         }
     }
 
+    /// The exercise or the workshop task that is open.
+    pub(super) fn open_exercise(&self) -> Option<&Exercise> {
+        self.opened.as_ref().map(|opened| &*opened.exercise).or(self.workshop.as_deref())
+    }
+
     /// What comes after the exercise that is open: the next lesson for a student who follows the lessons, else the next
     /// challenge that isn't solved. In a sequence, it is simply the next exercise.
     pub(super) fn next_exercise(&self) -> Option<&Entry> {
         let map = self.map.as_ref()?;
-        let exercise = self.opened.as_ref().map(|opened| &opened.exercise).or(self.workshop.as_ref())?;
+        let exercise = self.open_exercise()?;
         let position = map.entries.iter().position(|entry| entry.id == exercise.id);
         if let Some(position) = position
             && map.is_sequence()
@@ -110,7 +115,7 @@ impl CourseState {
         if !exercise.is_challenge() {
             return None;
         }
-        let is_open = |entry: &&Entry| self.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
+        let is_open = |entry: &&Entry| !self.standing(&entry.id).is_done();
         let is_next = |entry: &&Entry| entry.kind != Kind::Lesson && entry.id != exercise.id && is_open(entry);
         map.entries.iter().skip(position?).chain(&map.entries).find(is_next)
     }
@@ -120,10 +125,5 @@ impl CourseState {
         self.source != Source::BuiltIn
             || !is_course_site()
             || self.map.as_ref().is_some_and(|map| map.entry(id).is_some())
-    }
-
-    /// Saves the progress.
-    pub(super) fn store(&mut self) {
-        self.progress_store.save(&self.progress);
     }
 }

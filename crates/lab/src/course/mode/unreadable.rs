@@ -1,4 +1,4 @@
-//! The notice that stored progress can't be read, with the buttons that download and delete it.
+//! The notice that progress can't be read or saved, with the buttons that download and delete it.
 
 use yew::prelude::*;
 
@@ -6,17 +6,22 @@ use super::state::CourseState;
 use crate::act::Act;
 use crate::course::CourseAct;
 
-/// The notice, if there is unreadable progress.
+/// The notice, if there is unreadable or unsaved progress.
 pub(super) fn draw(state: &CourseState, act: &Callback<Act>) -> Option<Html> {
+    let emit = |make: fn() -> CourseAct| act.reform(move |_: MouseEvent| Act::Course(make()));
     if state.progress_store.unreadable().is_empty() {
-        return None;
+        return state.progress_store.has_failed().then(|| html! {
+            <div key="unreadable" class="notice-bar" role="status" data-testid="unsaved-progress">
+                <span key="text">{ "This browser’s storage is full or blocked, so your progress will be lost when you close this tab." }</span>
+                <button key="export" onclick={emit(|| CourseAct::Export)}>{ "Export it" }</button>
+            </div>
+        });
     }
     let consequence = if state.progress_store.is_blocked() {
         "New progress won’t be saved until you download and delete the unreadable data."
     } else {
         "A copy has been kept for you."
     };
-    let emit = |make: fn() -> CourseAct| act.reform(move |_: MouseEvent| Act::Course(make()));
     Some(html! {
         <div key="unreadable" class="notice-bar" role="status" data-testid="unreadable-progress">
             <span key="text">{ format!("Some of your saved progress can’t be read. {consequence}") }</span>

@@ -1,5 +1,7 @@
 //! The course's views.
 
+use replicarium_course::Exercise;
+use replicarium_course::progress::Standing;
 use replicarium_engine::sim::Time;
 use replicarium_player::related::Related;
 use replicarium_scenario::TimedCommand;
@@ -15,7 +17,7 @@ use crate::course::challenge::Challenge;
 use crate::course::lesson::Lesson;
 use crate::course::source::Source;
 use crate::course::workshop::WorkshopTask;
-use crate::course::{assignment, steps};
+use crate::course::{assignment, status, steps};
 use crate::editor::{Editor, LabRun};
 use crate::names;
 
@@ -23,8 +25,7 @@ impl CourseMode {
     /// The name of the current page, for its tab and the browser's history.
     pub(crate) fn title(&self) -> Option<String> {
         let course = self.state.as_ref()?;
-        let exercise = self.opened().map(|opened| &opened.exercise).or(course.workshop.as_ref());
-        Some(match exercise {
+        Some(match course.open_exercise() {
             Some(exercise) => format!("{} · Course", exercise.title),
             None if course.shows_editor => "Exercise editor".to_owned(),
             None => "Course".to_owned(),
@@ -35,12 +36,14 @@ impl CourseMode {
     pub(crate) fn view_workshop(&self, act: &Callback<Act>) -> Option<Html> {
         let course = self.state.as_ref()?;
         let task = course.workshop.as_ref()?;
-        let best = course.progress.kept.get(&task.id).and_then(|kept| kept.best.clone());
-        let notices: Html = origin(course).into_iter().chain(unreadable::draw(course, act)).collect();
+        let standing = course.standing(&task.id);
+        let assignment = assignment::notice(standing.learner().assigned_student(), act);
+        let notices = [origin(course), assignment, revised(&standing, task), unreadable::draw(course, act)];
+        let notices: Html = notices.into_iter().flatten().collect();
         let position = course.map.as_ref().and_then(|map| steps::position_label(map, &task.id));
         Some(html! {
-                        <WorkshopTask key={task.id.clone()} {position} exercise={task.clone()} {best} name={course.progress.name.clone()}
-                            drafts_scope={course.source.drafts_scope()} next_exercise={course.next_exercise().cloned()} {notices} act={act.clone()} />
+                        <WorkshopTask key={task.id.clone()} {position} exercise={task.clone()} {standing} name={course.name()}
+                            drafts_scope={course.source.drafts_scope()} drafts_student={course.drafts_student()} next_exercise={course.next_exercise().cloned()} {notices} act={act.clone()} />
         })
     }
 
@@ -49,7 +52,7 @@ impl CourseMode {
         let course = self.state.as_ref().filter(|course| course.opened.is_none())?;
         Some(html! {
             if course.asks_student {
-                { assignment::form(course.progress.student.as_deref(), act) }
+                { assignment::form(course.progress.student(), act) }
             } else if course.shows_editor {
                 <Editor key="editor" lab_run={lab_run(session)} known={known(course)} act={act.clone()} />
             } else {
@@ -67,11 +70,13 @@ impl CourseMode {
         let Some(opened) = self.opened() else { return Html::default() };
         let Some(course) = &self.state else { return Html::default() };
         let map = course.map.as_ref();
+        let is_own = opened.submitted.is_none();
         html! {
             <>
                 { steps::draw(opened, map.map(|course| &**course), course.source == Source::Draft, course.simple_run.is_none(), act) }
                 { for origin(course) }
-                { for assignment::notice(if opened.submitted.is_none() { course.progress.student.as_deref() } else { None }, act) }
+                { for is_own.then(|| assignment::notice(opened.standing.learner().assigned_student(), act)).flatten() }
+                { for is_own.then(|| revised(&opened.standing, &opened.exercise)).flatten() }
                 { for unreadable::draw(course, act) }
             </>
         }
@@ -87,14 +92,14 @@ impl CourseMode {
         let exercise = if opened.exercise.is_challenge() {
             names::set(attempt.names());
             html! {
-                <Challenge key="challenge" opened={opened.clone()} attempt={attempt.clone()} name={course.progress.name.clone()} {next_exercise}
+                <Challenge key="challenge" opened={opened.clone()} attempt={attempt.clone()} name={course.name()} {next_exercise}
                     history={self.view_asked_history()} {measurements} {act} />
             }
         } else {
             let related = if course.source == Source::BuiltIn { Related::of_lesson(&opened.exercise.id) } else { None };
             let is_next = |id: &str| next_exercise.as_ref().is_some_and(|entry| entry.id == id);
             let challenge = opened.exercise.challenge.clone().filter(|id| course.offers(id) && !is_next(id));
-            html! { <Lesson key="lesson" opened={opened.clone()} name={course.progress.name.clone()} {challenge} {next_exercise} {related} {measurements} {act} /> }
+            html! { <Lesson key="lesson" opened={opened.clone()} name={course.name()} {challenge} {next_exercise} {related} {measurements} {act} /> }
         };
         Some(exercise)
     }
@@ -125,6 +130,11 @@ impl CourseMode {
 fn origin(course: &CourseState) -> Option<Html> {
     let text = format!("This exercise is not part of Replicarium. It comes from {}.", course.source.origin()?);
     Some(html! { <p key="origin" class="origin" data-testid="origin">{ text }</p> })
+}
+
+fn revised(standing: &Standing, exercise: &Exercise) -> Option<Html> {
+    let text = status::revision_notice(standing, exercise)?;
+    Some(html! { <p key="revised" class="origin" role="note" data-testid="revised">{ text }</p> })
 }
 
 /// The IDs of the course's exercises, which links may refer to.
