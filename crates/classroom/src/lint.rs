@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use replicarium_course::{
     COURSE_FILE, Complaint, EXERCISE_SIZE_LIMIT_BYTES, Exercise, ExerciseError, GUESSES, GUESSING_LIMIT, Guessing,
-    Kind, Lint, Outline, Practice, REVISIONS_FOLDER, short_name,
+    Kind, Lint, Outline, Practice, REVISIONS_FOLDER, revision_name, short_name,
 };
 use serde::Serialize;
 
@@ -112,12 +112,25 @@ pub fn lint(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         }
         known.extend(beside);
     }
+    for (file, text) in texts.iter().filter(|_| !arguments.files.is_empty()) {
+        note_missing_revision(host, &catalog, file, text);
+    }
     let reports = host.map(&texts, "exercises", None, |(file, text)| report(file, text, &known))?;
     host.print(&if arguments.json { json(&reports)? } else { lines(&reports) })?;
     if host.is_interrupted() {
         return Ok(Outcome::Interrupted);
     }
     Ok(if reports.iter().all(|one| one.complaints.is_empty()) { Outcome::Success } else { Outcome::Failure })
+}
+
+fn note_missing_revision(host: &dyn Host, catalog: &Catalog<'_>, file: &str, text: &str) {
+    let Some(exercise) = Exercise::parse(file, text).ok().filter(|exercise| exercise.revision > 1) else { return };
+    let last = exercise.revision - 1;
+    let earlier = catalog.earlier_revisions(file, &exercise).unwrap_or_default();
+    if earlier.iter().all(|one| one.revision != last) {
+        let wanted = revision_name(&exercise.id, last);
+        host.note(&format!("{file} has no {wanted}.toml beside it, so answers to that revision can't be graded"));
+    }
 }
 
 /// The named files, and the TOML files in the named folders.

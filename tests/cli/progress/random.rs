@@ -237,7 +237,10 @@ fn a_shorter_form_has_the_same_mark_and_lets_no_variant_count_again() {
             for id in ["memo-lesson", "which-gone", STREAK] {
                 let before = progress.standing(&learner, id);
                 let after = short.standing(&learner, id);
-                let latest = exercise(id, before.answers().filter_map(|one| one.revision()).max().unwrap_or(1));
+                let latest = exercise(
+                    id,
+                    before.answers().filter_map(replicarium_course::progress::GradedTry::revision).max().unwrap_or(1),
+                );
                 if !before.score().is_some_and(Score::is_full) {
                     assert_eq!(after.next_seed(&latest), before.next_seed(&latest), "{id} in {}", short.text());
                 }

@@ -135,14 +135,22 @@ impl Grader {
     fn file(&self, upload: &Upload, authors: &[Student]) -> Row {
         let mut best: Option<Row> = None;
         let rank = |row: &Row| (row.has_passed(), row.status == Status::OutOfTime, row.grade.as_ref().map(share));
+        let mut refusal: Option<String> = None;
         for answer in self.answers_in(upload) {
             let row =
                 answer.and_then(|(submission, provenance)| self.submission(upload, &submission, &provenance, authors));
-            let row = row.unwrap_or_else(|error| {
+            let mut row = row.unwrap_or_else(|error| {
                 let is_out_of_time = matches!(error.downcast_ref(), Some(ExerciseError::OutOfTime));
                 let status = if is_out_of_time { Status::OutOfTime } else { Status::Ungradable };
                 Row { status, ..Row::ungradable(upload.place.path.clone(), format!("{error:#}")) }
             });
+            match (&row.error, &refusal) {
+                (Some(error), None) if best.is_none() => refusal = Some(error.clone()),
+                (None, Some(error)) if !row.has_passed() => {
+                    row.notes.push(format!("The student's best try was not accepted, so another one counts: {error}."));
+                }
+                _ => {}
+            }
             if row.has_passed() {
                 return row;
             }

@@ -41,6 +41,7 @@ struct Item {
     part: Option<String>,
     minutes: Option<u8>,
     points: Option<u32>,
+    revision: Option<u32>,
 }
 
 #[derive(Deserialize)]
@@ -81,6 +82,7 @@ struct EntryForm {
     part: Option<String>,
     minutes: Option<Whole<u8, 1, 60>>,
     computed_points: Option<Natural>,
+    computed_revision: Option<Natural>,
 }
 
 impl Outline {
@@ -134,6 +136,13 @@ impl Outline {
         self.items.iter().find(|item| item.id == id)?.points
     }
 
+    /// An exercise's revision, if this is the file that [`Self::published`] wrote, and that is not the first.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn revision(&self, id: &str) -> Option<u32> {
+        self.items.iter().find(|item| item.id == id)?.revision
+    }
+
     /// Whether it describes every exercise in full, so that [`Self::course`] needs none of them.
     #[must_use]
     pub fn is_complete(&self) -> bool {
@@ -162,8 +171,11 @@ impl Outline {
     /// As [`Self::course`].
     pub fn published(&self, exercises: &[Exercise]) -> Result<String, ExerciseError> {
         let mut text = self.course(exercises)?.text_with(|entry| {
-            let maximum = exercises.iter().find(|exercise| exercise.id == entry.id).map_or(0, Exercise::maximum);
-            format!("computed_points = {}\n", maximum * self.weight(&entry.id))
+            let exercise = exercises.iter().find(|exercise| exercise.id == entry.id);
+            let points = exercise.map_or(0, Exercise::maximum) * self.weight(&entry.id);
+            let revised = exercise.filter(|exercise| exercise.revision > 1);
+            let revision = revised.map(|exercise| format!("computed_revision = {}\n", exercise.revision));
+            format!("computed_points = {points}\n{}", revision.unwrap_or_default())
         });
         if !self.weights.is_empty() {
             text.push_str("\n[weights]\n");
@@ -299,6 +311,7 @@ impl EntryForm {
             part: self.part,
             minutes,
             points,
+            revision: self.computed_revision.map(|revision| revision.0),
         })
     }
 }

@@ -54,7 +54,9 @@ impl Learner {
         self.student_key() == Some(key_of(id))
     }
 
-    pub(super) fn student(&self) -> Option<&str> {
+    /// The ID that was given last, even if the student has left the assignment.
+    #[must_use]
+    pub fn student(&self) -> Option<&str> {
         self.student.as_deref()
     }
 

@@ -20,7 +20,7 @@ mod standing;
 mod step;
 mod version_1;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::draft::Draft;
 pub use self::graded_try::GradedTry;
@@ -126,6 +126,13 @@ impl Progress {
     #[must_use]
     pub fn student(&self) -> Option<&str> {
         self.student.value()
+    }
+
+    /// The IDs of all students who have tried anything, in lower case.
+    #[must_use]
+    pub fn students(&self) -> BTreeSet<&str> {
+        let tried = self.records.values().flatten().filter(|(owner, record)| *owner != NOBODY && record.tries > 0);
+        tried.map(|(owner, _)| owner.as_str()).collect()
     }
 
     /// Switches to the student with this ID.

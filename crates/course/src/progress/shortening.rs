@@ -4,6 +4,7 @@
 
 use super::record::Record;
 use super::{Draft, GradedTry, Progress, Step};
+use crate::questions::streak::Streak;
 
 /// How much may be left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,7 +103,7 @@ fn reduce_tries(record: &mut Record, is_reduced: impl Fn(&GradedTry) -> bool) {
             revision: one.revision,
             seed: one.first_seed().filter(|_| is_assigned && streak.is_none()),
             score: one.score,
-            streak: streak.map(|streak| streak.without_answers()),
+            streak: streak.map(Streak::without_answers),
             ..GradedTry::default()
         }
     };

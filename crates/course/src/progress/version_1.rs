@@ -155,12 +155,10 @@ impl ExerciseForm {
 
     /// Keeps the variants whose answers were shown from counting again, where no try that counted does so.
     fn used_variants(&self) -> Option<GradedTry> {
+        let was_answered = !self.revealed.is_empty() || (self.graded && !self.answers.is_empty());
         let streak = match &self.streak {
             Some(streak) => Some(streak.clone()).filter(|streak| streak.tries() == 0 && streak.used() > 0),
-            None => {
-                let was_answered = !self.revealed.is_empty() || (self.graded && !self.answers.is_empty());
-                was_answered.then(|| Streak::new(self.seed, true))
-            }
+            None => was_answered.then(|| Streak::new(self.seed, true)),
         };
         // A student whose right answer is no longer stored needs to give it again.
         let streak = streak.filter(|_| !self.done)?;

@@ -212,8 +212,13 @@ impl Submission {
             let id = &exercise.id;
             let found = self.revision;
             let expected = exercise.revision;
+            let cure = if found < expected {
+                format!("; put that revision in {}.toml", crate::revision_name(id, found))
+            } else {
+                String::new()
+            };
             return foreign(format!(
-                "it was made for revision {found} of {id}, but the exercise is at revision {expected}"
+                "it was made for revision {found} of {id}, but the exercise is at revision {expected}{cure}"
             ));
         }
         Ok(())

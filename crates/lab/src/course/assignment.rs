@@ -1,7 +1,7 @@
 //! Which variant a student starts with: a random one, the first one, or the one that an assignment gives to their ID.
 
 use replicarium_course::Exercise;
-use replicarium_course::progress::Standing;
+use replicarium_course::progress::{Learner, Standing};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -70,9 +70,17 @@ pub(crate) fn form(typed: Option<&str>, act: &Callback<Act>) -> Html {
     }
 }
 
-/// The line that says whose work this is.
-pub(crate) fn notice(student: Option<&str>, act: &Callback<Act>) -> Option<Html> {
-    let student = student?;
+/// The line that says whose work this is, and warns if the address has lost the assignment's key.
+pub(crate) fn notice(learner: &Learner, act: &Callback<Act>) -> Option<Html> {
+    let student = learner.student()?;
+    if !learner.is_assigned() {
+        return Some(html! {
+            <p key="assignment" class="origin alarm" data-testid="outside-assignment">
+                { format!("This browser holds work that the student ID {student} did for an assignment. ") }
+                { "New answers count for it only if you open your teacher's link, which this page is not." }
+            </p>
+        });
+    }
     let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::AskStudent));
     Some(html! {
         <p key="assignment" class="origin" data-testid="assignment">

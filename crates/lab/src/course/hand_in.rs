@@ -73,7 +73,7 @@ pub(super) fn whole_course(course: &Course, progress: &Progress, learner: &Learn
 
 /// The student's ID, and a warning about the answers that `grade --assignment-key` would refuse.
 fn under_assignment(progress: &Progress, learner: &Learner, open: &[&Entry], act: &Callback<Act>) -> Html {
-    let Some(notice) = assignment::notice(learner.assigned_student(), act) else { return Html::default() };
+    let Some(notice) = assignment::notice(learner, act) else { return Html::default() };
     let mut foreign = open.to_vec();
     foreign.retain(|entry| progress.standing(learner, &entry.id).is_answered_elsewhere());
     html! {

@@ -3,7 +3,9 @@
 
 use replicarium_course::progress::{Learner, Progress, StoredProgress};
 
-use crate::browser::{dom, embedding, persistence};
+use replicarium_player::view::run_store::request_persistence;
+
+use crate::browser::{dom, embedding};
 
 /// The prefix that identifies progress of any version in a frame's name.
 const HELD_PREFIX: &str = "progress = ";
@@ -110,7 +112,7 @@ impl ProgressStore {
         } else if dom::window().is_some() {
             self.has_failed = storage().is_none_or(|storage| storage.set_item(key, &text).is_err());
             if progress.has_work() {
-                persistence::request();
+                request_persistence();
             }
             if !self.has_failed {
                 self.delete_merged_backups(progress);

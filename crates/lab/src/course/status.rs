@@ -1,6 +1,6 @@
 //! An exercise's status in words. A tick means full marks that will be handed in.
 
-use replicarium_course::progress::{Score, Standing, Step};
+use replicarium_course::progress::{GradedTry, Standing, Step};
 use replicarium_course::{Exercise, Kind};
 use replicarium_engine::text::counted;
 
@@ -43,14 +43,19 @@ impl Status {
     }
 }
 
-/// What a score adds to the course's total, if it has a weight.
-pub(super) fn weighted(score: Score, weight: u32) -> Option<String> {
-    let points = score.points()?;
+/// How often an exercise's points count, unless that is once.
+pub(super) fn weight(weight: u32) -> Option<String> {
     match weight {
         0 => Some("practice only".to_owned()),
         1 => None,
-        _ => Some(format!("{} ({points} × {weight})", counted(u64::from(points) * u64::from(weight), "point"))),
+        _ => Some(format!("counts {weight} times")),
     }
+}
+
+/// Whether the student's mark is not full, and they have yet to try the exercise's present revision.
+pub(super) fn has_new_chance(standing: &Standing, revision: Option<u32>) -> bool {
+    let is_earlier = |one: &GradedTry| one.revision().is_some() && one.revision() < revision;
+    standing.best().is_some_and(is_earlier) && !standing.has_passed() && standing.answers().all(is_earlier)
 }
 
 /// Tells a student whose mark is from an earlier revision that it stands.

@@ -69,7 +69,7 @@ impl CourseState {
             && let Ok(mut grade) = grade(&exercise, &earlier)
         {
             self.change_progress(|progress, learner, _| {
-                progress.grade_answers(learner, &exercise, &earlier, &mut grade)
+                progress.grade_answers(learner, &exercise, &earlier, &mut grade);
             });
         }
         if is_regrade && let Some(submission) = self.submission(session) {

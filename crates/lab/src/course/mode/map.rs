@@ -120,7 +120,12 @@ fn for_teachers(act: &Callback<Act>) -> Html {
 }
 
 fn status_of(entry: &Entry, state: &CourseState) -> Status {
-    Status::of(&state.standing(&entry.id), entry.kind)
+    let standing = state.standing(&entry.id);
+    let mut status = Status::of(&standing, entry.kind);
+    if status::has_new_chance(&standing, state.outline.revision(&entry.id)) {
+        status.word += "; changed since, so try it again";
+    }
+    status
 }
 
 /// How many of these exercises are finished or solved.
@@ -131,7 +136,7 @@ fn done<'a>(entries: impl IntoIterator<Item = &'a Entry>, state: &CourseState) -
 fn on_path(index: usize, entry: &Entry, state: &CourseState) -> Html {
     let Status { mark, class, word } = status_of(entry, state);
     let score = state.standing(&entry.id).score();
-    let word = match score.and_then(|score| status::weighted(score, state.outline.weight(&entry.id))) {
+    let word = match score.and_then(|_| status::weight(state.outline.weight(&entry.id))) {
         Some(weighted) => format!("{word}, {weighted}"),
         None if word.is_empty() => format!("{} min", entry.minutes),
         None => word,
@@ -228,6 +233,7 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
             <label key="import" class="button">{ "Import" }
                 <input class="hidden" type="file" data-testid="progress-import" onchange={files::on_chosen(act, taken)} /></label>
             if state.confirms_erase {
+                if let Some(warning) = erase_warning(state) { <small key="others" class="alarm" role="alert" data-testid="erase-others">{ warning }</small> }
                 <button key="sure" class="danger" data-testid="progress-erase-sure" onclick={emit(|| CourseAct::Erase(true))}>{ "Erase everything" }</button>
                 // It takes the place of the button just clicked, so that a double click does no harm.
                 <button key="keep" data-testid="progress-keep" onclick={emit(|| CourseAct::Erase(false))}>{ "Cancel" }</button>
@@ -236,6 +242,12 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
             }
         </>
     }
+}
+
+fn erase_warning(state: &CourseState) -> Option<String> {
+    let learner = state.learner();
+    let others: Vec<&str> = state.progress.students().into_iter().filter(|id| !learner.has_id(id)).collect();
+    (!others.is_empty()).then(|| format!("This also erases the work of other student IDs: {}.", others.join(", ")))
 }
 
 fn storage_note(state: &CourseState) -> &'static str {

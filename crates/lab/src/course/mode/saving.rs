@@ -58,7 +58,10 @@ impl CourseState {
         self.change_progress(|progress, _, _| progress.import(stored.progress));
         let mut message = "Your progress has been imported.".to_owned();
         if let Some(student) = student.filter(|student| !self.learner().has_id(student)) {
-            message += &format!(" It belongs to the student ID {}, so it counts only under that ID.", quoted(&student));
+            message = format!(
+                "{message} It belongs to the student ID {}, so it counts only under that ID.",
+                quoted(&student)
+            );
         }
         if !stored.is_whole {
             message += " Some unfinished work in it can't be read, so keep the file.";

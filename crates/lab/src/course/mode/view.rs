@@ -37,7 +37,7 @@ impl CourseMode {
         let course = self.state.as_ref()?;
         let task = course.workshop.as_ref()?;
         let standing = course.standing(&task.id);
-        let assignment = assignment::notice(standing.learner().assigned_student(), act);
+        let assignment = assignment::notice(standing.learner(), act);
         let notices = [origin(course), assignment, revised(&standing, task), unreadable::draw(course, act)];
         let notices: Html = notices.into_iter().flatten().collect();
         let position = course.map.as_ref().and_then(|map| steps::position_label(map, &task.id));
@@ -75,7 +75,7 @@ impl CourseMode {
             <>
                 { steps::draw(opened, map.map(|course| &**course), course.source == Source::Draft, course.simple_run.is_none(), act) }
                 { for origin(course) }
-                { for is_own.then(|| assignment::notice(opened.standing.learner().assigned_student(), act)).flatten() }
+                { for is_own.then(|| assignment::notice(opened.standing.learner(), act)).flatten() }
                 { for is_own.then(|| revised(&opened.standing, &opened.exercise)).flatten() }
                 { for unreadable::draw(course, act) }
             </>
