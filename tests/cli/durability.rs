@@ -92,7 +92,7 @@ fn errors_name_the_flag() {
 
 #[test]
 fn a_goal_is_not_rounded_and_its_obstacle_is_named() {
-    assert!(durability("--trials 1 --goal 1e-6").out.contains("This just misses the goal."));
+    assert!(durability("--trials 1 --goal 1e-6").out.contains("This just misses the goal, with 5.9"));
     let service = durability("--trials 1 --availability-goal 99.9% --services web:1x99.89%").out;
     assert!(service.contains("This misses the goal. No storage design can help, because web"), "{service}");
     assert!(durability("--trials 1 --disks 3 --goal 11").out.contains("up to 3 copies or shards"));

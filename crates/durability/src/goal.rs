@@ -88,11 +88,11 @@ impl Goal {
     pub fn sentence(&self, model: &Model, cheapest: Option<&Point>) -> String {
         let own = model.point();
         let verdict = match self.is_met_by(&own) {
-            true => "meets",
+            true => "meets the goal".to_owned(),
             false if tenths(own.nines) >= self.nines && own.availability_nines >= self.availability_nines => {
-                "just misses"
+                format!("just misses the goal, with {:.2} nines", (own.nines * 100.0).floor() / 100.0)
             }
-            false => "misses",
+            false => "misses the goal".to_owned(),
         };
         let found = |point: &Point| {
             let Design { data, parity } = point.design;
@@ -106,7 +106,7 @@ impl Goal {
             let left_out = (self.nines > notes::CREDIBLE_NINES).then(|| notes::LEFT_OUT.to_owned());
             [cheapest].into_iter().chain(zone_loss).chain(left_out).collect::<Vec<_>>().join(" ")
         };
-        format!("This {verdict} the goal. {}", cheapest.map_or_else(|| self.obstacle(model.parameters()), found))
+        format!("This {verdict}. {}", cheapest.map_or_else(|| self.obstacle(model.parameters()), found))
     }
 
     fn obstacle(&self, parameters: &Parameters) -> String {

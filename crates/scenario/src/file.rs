@@ -245,10 +245,11 @@ impl File<'_> {
         let document = Document::parse(self.name, self.source, overrides, &placed)?.with_preset(&mut preset)?;
         let form = ScenarioForm::read(&document)?;
         let finish = |mut form: ScenarioForm, document: &Document<'_>, variation| {
-            crate::sections::plan::mark_placed_writes(&mut form.at);
+            let adjustable = crate::sections::plan::files_with_new_copies(&form.files, &form.at);
+            crate::sections::plan::mark_placed_writes(&mut form.at, &adjustable);
             let (mut scenario, presentation) =
                 form.validated(self, overrides, variation).map_err(|problem| document.locate(problem))?;
-            crate::sections::plan::make_adjustable(&mut scenario);
+            crate::sections::plan::make_adjustable(&mut scenario, adjustable);
             let words = crate::system::words(document.root());
             let policy = &mut scenario.settings.policy;
             policy.role_words = words.map(|words| (words.leader, words.follower));

@@ -125,3 +125,43 @@ fn compare_shows_consistency_and_the_true_first_difference() {
     let command = "compare difference-before-the-first --set-b protocol.resolution=siblings";
     says(command, &["First difference at 0.512 s"], &["later timestamp. v2 was acknowledged"]);
 }
+
+#[test]
+fn a_file_that_is_written_after_its_deletion_gets_the_copies_that_the_write_names() {
+    says("run recreated-file-ignores-its-copies", &["a safe"], &[]);
+    for protocol in ["raft", "chain", "quorum", "multi-primary"] {
+        says(
+            &format!("run recreated-file-ignores-its-copies --set protocol.name={protocol}"),
+            &["2 requests: 2 succeeded"],
+            &["refused"],
+        );
+    }
+}
+
+#[test]
+fn advice_and_promises_name_their_conditions() {
+    let restore = "run restore-is-promised-without-the-home-site --until 3900ms";
+    says(restore, &["the server that takes its writes can be reached"], &[]);
+    says("run advice-reads-like-another-command --until 4900ms", &["with the command take_over"], &[]);
+    says("run backup-advice-outlives-its-cause", &["The next job copies a"], &["until you restore"]);
+    says("run backup-advice-outlives-its-cause --until 2500ms", &["until you restore"], &[]);
+}
+
+#[test]
+fn a_wiped_server_is_reachable_and_a_file_that_came_back_is_not_backed_up_as_deleted() {
+    says("run unreachable-file-answers --until 4900ms", &["no yes"], &[]);
+    says("run snapshot-omits-a-file-that-came-back", &["(restore) write"], &["(restore) delete"]);
+}
+
+#[test]
+fn a_backup_that_starts_empty_holds_nothing_until_its_first_snapshot() {
+    let command = "run backup-advice-outlives-its-cause --set backups[1].starts_empty=true --until";
+    says(&format!("{command} 1500ms"), &[], &["would bring back"]);
+    says(&format!("{command} 2500ms"), &["could not copy a", "until you rewrite or delete"], &[]);
+}
+
+#[test]
+fn an_audit_names_the_site_that_the_coordinator_needs() {
+    let zones = r#"--set cluster.servers=4 --set cluster.zones=["A","A","B","B"]"#;
+    says(&format!("audit backup-advice-outlives-its-cause {zones}"), &["assumes a third site"], &[]);
+}

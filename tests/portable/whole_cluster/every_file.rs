@@ -135,7 +135,11 @@ fn the_advice_rescues_a_shared_log_from_an_empty_leader() {
           { time = '20 s', heal_all = true },
         ]",
     );
-    assert!(reason(&session, 0).ends_with("Force a configuration on S1."), "{}", reason(&session, 0));
+    assert!(
+        reason(&session, 0).ends_with("on S1 for this file alone, with the command take_over."),
+        "{}",
+        reason(&session, 0)
+    );
 }
 
 #[wasm_bindgen_test(unsupported = test)]

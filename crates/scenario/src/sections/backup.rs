@@ -41,6 +41,8 @@ pub(crate) struct BackupForm {
     bandwidth_per_second: Option<Bytes>,
     /// How long a restore takes to replay one change of the log. Defaults to "1 ms".
     replay_time: Option<Duration>,
+    /// Whether it takes no snapshot when the scenario starts. Defaults to false.
+    starts_empty: Option<bool>,
 }
 
 /// A restore of one file, or of all.
@@ -115,9 +117,14 @@ impl BackupForm {
         settings.every = interval("every", self.every.and_then(|time| time.0))?;
         settings.log_archive = interval("log_archive", self.log_archive.and_then(|time| time.0))?;
         settings.delay = interval("delay", self.delay.map(|time| time.0))?;
-        let has_snapshots = settings.every.is_some() || self.keep.is_some() || self.bandwidth_per_second.is_some();
+        set(&mut settings.starts_empty, self.starts_empty);
+        let has_snapshots = settings.every.is_some()
+            || self.keep.is_some()
+            || self.bandwidth_per_second.is_some()
+            || settings.starts_empty;
         if settings.delay.is_some() && has_snapshots {
-            let message = "a delayed replica has no snapshots; remove every, keep and bandwidth_per_second";
+            let message =
+                "a delayed replica has no snapshots; remove every, keep, starts_empty and bandwidth_per_second";
             return Err(Problem::new(field("delay"), message));
         }
         set(&mut settings.keep, self.keep.map(|keep| usize::from(keep.0)));

@@ -114,7 +114,7 @@ pub(crate) struct FileForm {
     /// The size of generated contents. Give either this or `text`.
     size: Option<Bytes>,
     /// How many copies it has: "every server" (the default), "one server S1", or a number for the ring.
-    copies: Option<CopiesForm>,
+    pub copies: Option<CopiesForm>,
     /// Whether `set_copies` can change its copies while the cluster runs. It is implied if the scenario has that command.
     adjustable: Option<bool>,
     /// The file's protocol, if it differs from the one in `[protocol]`.

@@ -109,6 +109,7 @@ pub fn of_backup(backup: &BackupSettings) -> Vec<(&'static str, Value)> {
         ]),
     }
     all.push(("replay_time", backup.replay_time.into()));
+    all.extend(backup.starts_empty.then(|| ("starts_empty", true.into())));
     all
 }
 

@@ -5,6 +5,7 @@ mod layout;
 mod tests;
 mod view;
 
+use replicarium_engine::check::Outage;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{OperationKind, OperationView, OutcomeView, View};
 use replicarium_scenario::StagePart;
@@ -38,18 +39,6 @@ struct Request {
     file: String,
     /// The name of the server that has answered it.
     server: Option<String>,
-    /// Whether it has failed, or has waited so long that its client tried again.
-    is_overdue: bool,
-    /// If so, when any request next succeeded. That one need not be in the strip.
-    next_answer: Option<Time>,
-}
-
-/// From a request that gets no answer in time, until any request succeeds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Outage {
-    start: Time,
-    end: Time,
-    is_over: bool,
 }
 
 /// The latest requests of a run.
@@ -57,6 +46,8 @@ struct Outage {
 pub struct Strip {
     /// In the order of their starts. There is at least one.
     requests: Vec<Request>,
+    /// Those of the whole run that reach into the strip.
+    outages: Vec<Outage>,
     is_complete: bool,
 }
 
@@ -100,10 +91,14 @@ impl Strip {
             shown.take(REQUESTS_LIMIT).map(|one| Request::of(one, session, view)).collect();
         requests.reverse();
         while most_at_once(&requests) > LANES_LIMIT {
-            requests.remove(0);
+            // The slowest request is the one that the metrics name.
+            let is_slowest_first = requests[1..].iter().all(|other| other.wait() < requests[0].wait());
+            requests.remove(usize::from(is_slowest_first));
         }
         let is_complete = requests.len() == all().count();
-        (!requests.is_empty()).then_some(Self { requests, is_complete })
+        let start = requests.first()?.start;
+        let outages = session.outages().into_iter().filter(|outage| outage.end > start).collect();
+        Some(Self { requests, outages, is_complete })
     }
 
     /// Leaves open which results are wrong.
@@ -111,24 +106,6 @@ impl Strip {
         for request in self.requests.iter_mut().filter(|request| matches!(request.state, State::Wrong(_))) {
             request.state = State::Succeeded;
         }
-    }
-
-    /// A single slow request is no outage, since the next one may be answered at once.
-    fn outages(&self) -> Vec<Outage> {
-        let mut outages: Vec<Outage> = Vec::new();
-        for first in self.requests.iter().filter(|request| request.is_overdue) {
-            if outages.last().is_some_and(|last| first.start < last.end || !last.is_over) {
-                continue;
-            }
-            let next_answer = first.next_answer;
-            let end = next_answer.unwrap_or_else(|| self.end());
-            let affected =
-                self.requests.iter().filter(|other| other.is_overdue && (first.start..end).contains(&other.start));
-            if affected.count() > 1 {
-                outages.push(Outage { start: first.start, end, is_over: next_answer.is_some() });
-            }
-        }
-        outages
     }
 
     fn end(&self) -> Time {
@@ -156,11 +133,6 @@ impl Request {
             (_, Some(_)) => State::Wrong("lost"),
         };
         let end = operation.ended.unwrap_or(view.now);
-        let client = session.settings().clients.get(usize::from(operation.client.0).wrapping_sub(1));
-        let is_late = client.is_some_and(|client| end.since(operation.started) >= client.attempt_time_out);
-        let is_overdue = is_late || matches!(state, State::Failed(_));
-        let answered = view.operations.iter().filter(|other| matches!(other.outcome, OutcomeView::Ok { .. }));
-        let later_answers = answered.filter_map(|other| other.ended).filter(|end| *end > operation.started);
         Self {
             start: operation.started,
             end,
@@ -168,8 +140,6 @@ impl Request {
             kind: operation.kind,
             file: short_name(&operation.name),
             server: answered_by(operation, session).map(|server| session.names().label(server)),
-            is_overdue,
-            next_answer: if is_overdue { later_answers.min() } else { None },
         }
     }
 

@@ -52,7 +52,7 @@ fn three_reads(servers: [&str; 3], milliseconds: u64) -> Session {
 fn an_outage_lasts_from_the_first_unanswered_call_to_the_first_answer_of_the_standby() {
     let session = service("active-standby", r#""S1", "S2""#, 4_000);
     let strip = strip(&session);
-    let [outage] = strip.outages()[..] else { panic!("{:?}", strip.outages()) };
+    let [outage] = strip.outages[..] else { panic!("{:?}", strip.outages) };
     let from_standby = strip.requests.iter().filter(|request| request.server.as_deref() == Some("S2"));
     assert_eq!(outage.start, session.start() + Span::from_millis(1_100));
     assert_eq!(Some(outage.end), from_standby.map(|request| request.end).min());
@@ -62,15 +62,40 @@ fn an_outage_lasts_from_the_first_unanswered_call_to_the_first_answer_of_the_sta
 #[test]
 fn without_a_second_instance_the_outage_never_ends() {
     let strip = strip(&service("active-active", r#""S1""#, 4_000));
-    assert!(matches!(strip.outages()[..], [Outage { is_over: false, .. }]));
+    assert!(matches!(strip.outages[..], [Outage { is_over: false, .. }]));
     assert!(description(&strip).starts_with("12 calls: 5 succeeded, 7 failed."), "{}", description(&strip));
 }
 
 #[test]
 fn calls_that_wait_while_others_are_answered_are_no_outage() {
     let strip = strip(&service("active-active", r#""S1", "S2""#, 4_000));
-    assert!(strip.requests.iter().any(|request| request.is_overdue));
-    assert_eq!(strip.outages(), []);
+    assert!(strip.requests.iter().any(|request| request.wait() > Span::from_millis(200)));
+    assert_eq!(strip.outages, []);
+}
+
+#[test]
+fn slow_successes_without_a_fault_are_no_outage() {
+    let strip = strip(&three_reads(["S1"; 3], 1_000));
+    assert!(strip.requests.iter().all(Request::is_answered));
+    assert_eq!(strip.outages, []);
+}
+
+#[test]
+fn an_outage_that_began_before_the_first_bar_has_its_whole_length() {
+    let calls: Vec<String> =
+        (0..50).map(|index| format!("{{ time = \"{} ms\", call = \"web\" }}", 100 * index)).collect();
+    let text = format!(
+        r#"at = [{{ time = "950 ms", kill = "S1" }}, {}]
+        clients = [{{ time_out = "300 ms" }}]
+        services = [{{ name = "web", mode = "active-active", servers = ["S1"] }}]"#,
+        calls.join(", ")
+    );
+    let session = run(&text, 5_000);
+    let strip = strip(&session);
+    let [outage] = strip.outages[..] else { panic!("{:?}", strip.outages) };
+    assert!(outage.start < strip.requests[0].start);
+    assert_eq!(outage.end.since(outage.start), session.metrics().calls.longest_gap);
+    assert!(session.metrics().calls.longest_gap >= Span::from_millis(4_000));
 }
 
 #[test]

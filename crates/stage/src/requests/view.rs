@@ -55,7 +55,7 @@ fn titled(when: &str, title: Option<&str>) -> String {
 
 /// The lanes, and a row for the outages.
 fn rows(strip: &Strip, scale: Scale) -> usize {
-    scale.lanes(strip) + usize::from(!strip.outages().is_empty())
+    scale.lanes(strip) + usize::from(!strip.outages.is_empty())
 }
 
 struct Frame {
@@ -70,7 +70,7 @@ impl Frame {
         let content = strip.map(|strip| {
             html! {
                 <>
-                    <g>{ for strip.outages().into_iter().map(|outage| self.outage(strip, outage)) }</g>
+                    <g>{ for strip.outages.iter().map(|outage| self.outage(strip, *outage)) }</g>
                     <g>{ for self.scale.bars(strip).iter().map(|bar| self.bar(strip, bar)) }</g>
                 </>
             }
@@ -89,9 +89,9 @@ impl Frame {
         percent((number(row) + share) / number(self.rows))
     }
 
-    fn outage(&self, strip: &Strip, Outage { start, end, is_over }: Outage) -> Html {
-        let left = self.scale.position(strip, start);
-        let right = self.scale.position(strip, end);
+    fn outage(&self, strip: &Strip, Outage { start, end, is_over, .. }: Outage) -> Html {
+        let left = self.scale.position(strip, start.max(strip.requests[0].start));
+        let right = self.scale.position(strip, end.min(strip.end()));
         let text = format!("outage: {}{}", duration(end.since(start)), if is_over { "" } else { " so far" });
         let (x, anchor) = if left < 0.55 { (left, "start") } else { (right, "end") };
         html! {
@@ -181,7 +181,7 @@ pub(super) fn description(strip: &Strip) -> String {
         let range = if least == most { least } else { format!("{least} to {most}") };
         sentences.push(format!("An answer took {range}."));
     }
-    for Outage { start, end, is_over } in strip.outages() {
+    for &Outage { start, end, is_over, .. } in &strip.outages {
         sentences.push(format!(
             "An outage {} {}.",
             if is_over { "lasted" } else { "has lasted" },

@@ -8,12 +8,13 @@ use super::copies::{COPIES_FILES_LIMIT, Sampler};
 use super::failover::Failovers;
 use super::lag::GroupLag;
 use super::operations::{Ending, OperationRecorder};
+use super::outage::{Outage, OutageRecorder};
 use super::repair::RepairRecorder;
 use super::stale_reads::StaleReads;
 use crate::check::{ByteCounts, Oracle};
-use crate::event::{Event, EventKind, OperationKind};
+use crate::event::{Event, EventKind, Importance, OperationKind};
 use crate::replication::{Copy, Describe as _, Version};
-use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Time};
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 
 /// Measures one run. Clones share their state until it changes.
 #[derive(Clone, Debug)]
@@ -23,6 +24,7 @@ pub struct Meter {
     writes: Arc<OperationRecorder>,
     reads: Arc<OperationRecorder>,
     calls: Arc<OperationRecorder>,
+    outages: OutageRecorder,
     stale_reads: StaleReads,
     corrupt_reads: u64,
     messages_sent: u64,
@@ -53,6 +55,7 @@ impl Meter {
             writes: Arc::default(),
             reads: Arc::default(),
             calls: Arc::default(),
+            outages: OutageRecorder::default(),
             stale_reads: StaleReads::default(),
             corrupt_reads: 0,
             messages_sent: 0,
@@ -64,6 +67,13 @@ impl Meter {
             rot_repairs: Arc::default(),
             copies: Sampler::new(now),
         }
+    }
+
+    /// Sets how long a request may wait before it counts towards an outage. Otherwise only failed requests do.
+    #[must_use]
+    pub fn with_attempt_time_out(mut self, attempt_time_out: Option<Span>) -> Self {
+        self.outages.attempt_time_out = attempt_time_out;
+        self
     }
 
     /// The metrics so far.
@@ -101,6 +111,12 @@ impl Meter {
         }
     }
 
+    /// The latest outages, oldest first.
+    #[must_use]
+    pub fn outages(&self, now: Time) -> Vec<Outage> {
+        self.outages.outages(now)
+    }
+
     /// Takes all samples of copy counts that are due before `until`, the time of the next event.
     pub fn sample(&mut self, world: &impl Oracle, until: Time) {
         while self.copies.next() < until {
@@ -136,10 +152,13 @@ impl Meter {
             }
             EventKind::OperationStarted { operation, client, kind, .. } => {
                 self.recorder(*kind).on_started(at, *client, *operation);
+                self.outages.on_started(at, *operation);
             }
-            EventKind::OperationRetried { operation, .. } => Arc::make_mut(&mut self.writes).on_retried(*operation),
+            EventKind::OperationRetried { operation, .. } => {
+                Arc::make_mut(&mut self.writes).on_retried(*operation);
+            }
             EventKind::OperationDone { operation, client, kind, file, .. } => {
-                self.recorder(*kind).on_ended(at, *client, *operation, Ending::Ok);
+                self.on_ended(at, *client, *operation, *kind, Ending::Ok);
                 if self.failovers.count > 0
                     && let Some(group) = world.group_of(*file)
                 {
@@ -147,11 +166,11 @@ impl Meter {
                 }
             }
             EventKind::OperationFound { operation, client, corrupt, .. } => {
-                self.recorder(OperationKind::Read).on_ended(at, *client, *operation, Ending::Ok);
+                self.on_ended(at, *client, *operation, OperationKind::Read, Ending::Ok);
                 self.corrupt_reads += u64::from(*corrupt);
             }
             EventKind::OperationServed { operation, client, .. } => {
-                self.recorder(OperationKind::Call).on_ended(at, *client, *operation, Ending::Ok);
+                self.on_ended(at, *client, *operation, OperationKind::Call, Ending::Ok);
             }
             EventKind::OperationRefused { operation, client, kind, .. } => {
                 self.on_failed(at, *client, *operation, *kind, Ending::Refused);
@@ -160,10 +179,16 @@ impl Meter {
                 self.on_failed(at, *client, *operation, *kind, Ending::Unknown);
             }
             _ => {
+                self.outages.has_seen_fault |= event.importance() == Importance::Fault;
                 self.observe_repair(event);
                 self.observe_failover(world, event);
             }
         }
+    }
+
+    fn on_ended(&mut self, at: Time, client: NodeId, operation: OperationId, kind: OperationKind, ending: Ending) {
+        self.recorder(kind).on_ended(at, client, operation, ending);
+        self.outages.on_ended(at, operation, ending == Ending::Ok);
     }
 
     fn observe_repair(&mut self, event: &Event) {
@@ -252,7 +277,7 @@ impl Meter {
     }
 
     fn on_failed(&mut self, at: Time, client: NodeId, operation: OperationId, kind: OperationKind, ending: Ending) {
-        self.recorder(kind).on_ended(at, client, operation, ending);
+        self.on_ended(at, client, operation, kind, ending);
     }
 
     fn recorder(&mut self, kind: OperationKind) -> &mut OperationRecorder {

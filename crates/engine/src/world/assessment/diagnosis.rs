@@ -196,6 +196,7 @@ impl Assessor<'_> {
     /// Why a client can't ask the coordinator which server leads.
     fn failed_lookup(&self, group: GroupId, operation: &Operation) -> Option<Statement> {
         let role = self.cluster.description(group).roles().filter(|roles| roles.is_appointed)?.leader;
+        let role = if operation.kind == OperationKind::Call { "service's instances" } else { role };
         if !self.cluster.has_coordinator_majority() {
             return Some(say![
                 self.coordinator_outage(),

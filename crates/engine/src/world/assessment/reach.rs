@@ -41,7 +41,12 @@ impl Assessor<'_> {
         let in_reach = instances.iter().copied().filter(|server| self.cluster.is_reachable(*server)).collect();
         if !self.cluster.description(group).has_leader() {
             let obstacle = if running().next().is_some() { Obstacle::MembersCut } else { Obstacle::NoServer };
-            let regular = running().find(|server| self.cluster.has_client(*server)).ok_or(obstacle);
+            // A wiped server has no instance until the next request, which it answers.
+            let wiped = || match self.cluster.catalogue.members(group) {
+                [only] => Some(*only).filter(|only| self.cluster.is_reachable(*only)),
+                _ => None,
+            };
+            let regular = running().find(|server| self.cluster.has_client(*server)).or_else(wiped).ok_or(obstacle);
             return ReadPaths {
                 regular,
                 former: Vec::new(),

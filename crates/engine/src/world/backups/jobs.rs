@@ -152,7 +152,8 @@ impl Backups {
         let Some(group) = cluster.catalogue.group(file) else { return false };
         let running = || cluster.servers.ids().filter(|server| cluster.servers.is_up(*server) && is_in_reach(*server));
         let is_stored = |write: &Revision| {
-            assessor.have_together(running(), group, file, *write) || history.has_forgotten_deletion(file, *write)
+            assessor.have_together(running(), group, file, *write)
+                || (history.has_forgotten_deletion(file, *write) && !assessor.is_data_lost(file))
         };
         let is_in_memory =
             |server| requests.health(file, cluster.copy_in_memory(server, group, file)) == CopyHealth::Fresh;

@@ -61,6 +61,10 @@ impl Backups {
         0..self.all.len()
     }
 
+    pub fn starts_empty(&self, backup: usize) -> bool {
+        self.all[backup].settings.starts_empty
+    }
+
     /// Drops the running restore without a result.
     pub fn abandon_restore(&mut self) {
         self.restore = None;

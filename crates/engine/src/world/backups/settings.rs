@@ -34,7 +34,7 @@ pub struct BackupSettings {
     pub name: String,
     /// Where it is kept.
     pub place: BackupPlace,
-    /// The interval between snapshots. The first is taken at the start in any case.
+    /// The interval between snapshots. The first is taken at the start, unless it starts empty.
     pub every: Option<Span>,
     /// How many snapshots it keeps.
     pub keep: usize,
@@ -46,6 +46,8 @@ pub struct BackupSettings {
     pub bandwidth_bytes_per_second: u64,
     /// How long a restore takes to replay one change of the log.
     pub replay_time: Span,
+    /// Whether it takes no snapshot at the start.
+    pub starts_empty: bool,
 }
 
 impl BackupSettings {
@@ -61,6 +63,7 @@ impl BackupSettings {
             delay: None,
             bandwidth_bytes_per_second: 100_000_000,
             replay_time: Span::from_millis(1),
+            starts_empty: false,
         }
     }
 }

@@ -26,6 +26,7 @@ impl RestoreCondition {
         match self {
             Self::Writable(WriteNeed::OnlyServer) => "it has a server that can take a write",
             Self::Writable(WriteNeed::EnoughServers) => "enough of its servers can take a write",
+            Self::Writable(WriteNeed::OwnServer) => "the server that takes its writes can be reached",
             Self::Writable(WriteNeed::Operator) => "its servers can take a write",
             Self::CompleteSite => "a server that the client can reach has all of its updates",
         }

@@ -158,7 +158,10 @@ impl TakeoverRisk {
 
 impl fmt::Display for Advice {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{} {}.", self.reason(), self.intervention)
+        // The command `force_configuration` is for all files, and can lose the others.
+        let is_forced = matches!(self.intervention, Intervention::ForceConfiguration(..));
+        let scope = if is_forced { " for this file alone, with the command take_over" } else { "" };
+        write!(formatter, "{} {}{scope}.", self.reason(), self.intervention)
     }
 }
 

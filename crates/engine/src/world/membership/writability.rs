@@ -3,7 +3,8 @@
 use super::Planner;
 use super::advice::Blocker;
 use super::choice::Candidate;
-use crate::sim::{FileId, GroupId};
+use crate::replication::{Inquiry, Wait};
+use crate::sim::{FileId, GroupId, ServerId};
 
 /// Why a group has no leader that is worth asking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,6 +24,8 @@ pub(crate) enum Vacancy {
 pub(crate) enum WriteNeed {
     OnlyServer,
     EnoughServers,
+    /// The server to which all others pass the writes of this file.
+    OwnServer,
     /// The intervention that the file's advice names.
     Operator,
 }
@@ -97,6 +100,22 @@ impl Planner<'_> {
         } else {
             WriteNeed::EnoughServers
         };
-        Writability { vacancy: None, need: (!self.has_write_quorum(group)).then_some(need), takeover_suffices: false }
+        let need = (!self.has_write_quorum(group)).then_some(need);
+        let need = need.or_else(|| self.lacks_own_server(file, group).then_some(WriteNeed::OwnServer));
+        Writability { vacancy: None, need, takeover_suffices: false }
+    }
+
+    /// Whether every server in reach would pass a write on to one that it can't talk to.
+    fn lacks_own_server(&self, file: FileId, group: GroupId) -> bool {
+        let cluster = self.cluster;
+        let inquiry = Inquiry { operation: None, file, is_write: true };
+        let is_stuck = |server: ServerId| {
+            let answers = |other: &ServerId| {
+                cluster.servers.is_up(*other) && cluster.can_communicate(server.into(), (*other).into())
+            };
+            let wait = cluster.servers.instance(server, group).and_then(|one| one.wait(self.assessor.now, inquiry));
+            matches!(wait, Some(Wait::Replies { missing, needed: 1, .. }) if !missing.iter().any(answers))
+        };
+        cluster.catalogue.members(group).iter().copied().filter(|server| cluster.is_reachable(*server)).all(is_stuck)
     }
 }

@@ -162,6 +162,13 @@ impl World {
         self.ledger_reader().lost_write(file)
     }
 
+    /// Whether a file lacks acknowledged data now. A loss that a later write has replaced doesn't count.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_data_lost(&self, file: FileId) -> bool {
+        self.assessor().is_data_lost(file)
+    }
+
     /// Every acknowledged write of a file that is lost, in the order in which the losses were recorded.
     #[must_use]
     pub fn lost_writes(&self, file: FileId) -> Vec<LostWrite> {

@@ -25,7 +25,11 @@ impl World {
     pub fn begin_backups(&mut self) {
         for backup in self.backups.begin(self.now) {
             self.log.set_cause(None);
-            self.on_backup_job(backup, Job::Snapshot);
+            if self.backups.starts_empty(backup) {
+                self.schedule_job(backup, Job::Snapshot);
+            } else {
+                self.on_backup_job(backup, Job::Snapshot);
+            }
             self.schedule_job(backup, Job::ShipLog);
         }
     }

@@ -1,12 +1,13 @@
 //! The command `set_copies`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::world::{Command, CopyCount, FileRequest};
 use serde::Deserialize;
 
 use super::{AtForm, ServerName};
 use crate::Scenario;
+use crate::sections::cluster::{FileForm, placement};
 use crate::sections::copy_count::CopyCountForm;
 
 /// A new number of copies.
@@ -30,10 +31,24 @@ impl SetCopiesForm {
     }
 }
 
-/// Marks the writes that name their copies, of each file that the plan gives another number. A command can't tell them
-/// from the writes that name none.
-pub(crate) fn mark_placed_writes(plan: &mut [AtForm]) {
-    let named: BTreeSet<String> = plan.iter().filter_map(|at| Some(at.set_copies.as_ref()?.file.clone())).collect();
+/// The files that the plan gives another number of copies: by a command, or by writing them again after a deletion.
+pub(crate) fn files_with_new_copies(files: &[FileForm], plan: &[AtForm]) -> BTreeSet<String> {
+    let deleted: BTreeSet<&String> = plan.iter().filter_map(|at| Some(&at.delete.as_ref()?.0.file)).collect();
+    let declared = files.iter().map(|file| (&file.name, file.copies));
+    let written = plan.iter().filter_map(|at| at.write.as_ref()).map(|write| (&write.file, write.copies));
+    let mut first = BTreeMap::new();
+    let mut named: BTreeSet<String> = plan.iter().filter_map(|at| Some(at.set_copies.as_ref()?.file.clone())).collect();
+    for (file, copies) in declared.chain(written).filter(|(file, _)| deleted.contains(file)) {
+        let wanted = placement(copies, None);
+        if *first.entry(file).or_insert(wanted) != wanted && copies.is_some() {
+            named.insert(file.clone());
+        }
+    }
+    named
+}
+
+/// Marks the writes of these files that name their copies. A command can't tell them from the writes that name none.
+pub(crate) fn mark_placed_writes(plan: &mut [AtForm], named: &BTreeSet<String>) {
     for write in plan.iter_mut().filter_map(|at| at.write.as_mut()) {
         if write.copies.is_some() && named.contains(&write.file) {
             write.adjustable = Some(true);
@@ -41,14 +56,7 @@ pub(crate) fn mark_placed_writes(plan: &mut [AtForm]) {
     }
 }
 
-/// Makes every file adjustable that the plan gives another number of copies.
-pub(crate) fn make_adjustable(scenario: &mut Scenario) {
-    let mut named = BTreeSet::new();
-    for timed in &scenario.plan {
-        if let Command::SetCopies { file, .. } = &timed.command {
-            named.insert(file.clone());
-        }
-    }
+pub(crate) fn make_adjustable(scenario: &mut Scenario, mut named: BTreeSet<String>) {
     let declared = scenario.files.iter_mut().map(|(file, _, placement)| (file, placement));
     let written = scenario.plan.iter_mut().filter_map(|timed| match &mut timed.command {
         Command::Write { file, placement, .. }

@@ -13,7 +13,7 @@ use replicarium_engine::world::{BackupAction, Command, Direction, SLOW_FACTOR_LI
 use serde::Deserialize;
 
 use self::copies::SetCopiesForm;
-pub(crate) use self::copies::{make_adjustable, mark_placed_writes};
+pub(crate) use self::copies::{files_with_new_copies, make_adjustable, mark_placed_writes};
 use self::requests::{DeleteForm, EditForm, MergeForm, ReadForm, WriteForm};
 use self::short::Process;
 use crate::TimedCommand;

@@ -64,7 +64,7 @@ pub(super) struct ReadForm {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Delete"))]
 pub(super) struct DeleteForm {
     /// The name of the file.
-    file: String,
+    pub(super) file: String,
     /// The client, such as "client 2". Defaults to the first.
     client: Option<NodeName>,
     /// The only server that the client asks. By default the client chooses.
