@@ -160,3 +160,26 @@ fn a_sentinel_on_the_masters_machine_blocks_only_the_check_of_the_failover() {
     let outage = replicarium_reading(&[&loss[..], &["--max-outage", "1min"]].concat(), file);
     assert!(outage.code == Some(2) && outage.err.contains("leaves 1 of 2 Sentinels"), "{}", outage.err);
 }
+
+#[test]
+fn hanging_commits_are_the_headline_and_missing_standbys_are_not_called_observed() {
+    let status = "name|setting|source\nserver_version|18.6|\nfsync|on|\nfull_page_writes|on|\nsynchronous_commit|on|\n\
+                  synchronous_standby_names|a|\nin recovery|false|\n(6 rows)\n";
+    let report = replicarium_reading(&["database", "-", "--no-remedy"], status).out;
+    assert!(report.starts_with("PostgreSQL 18.6: Commits hang now"), "{report}");
+    assert!(report.contains("Connected standbys: 0.") && report.contains("standbys = 1  (assumed)"), "{report}");
+}
+
+#[test]
+fn an_ignored_setting_is_not_listed_with_its_default_as_read() {
+    let report =
+        replicarium_reading(&["database", "-", "--no-remedy"], "ttl: 30\nloop_wait: 10\nmaximum_lag_on_failover: 5\n")
+            .out;
+    assert!(report.contains("ttl: 30  (read)") && !report.contains("1048576  (read)"), "{report}");
+}
+
+#[test]
+fn another_commands_status_points_to_the_right_one() {
+    let ended = replicarium_reading(&["database", "-"], "# Replication\nrole:master\nconnected_slaves:1\n");
+    assert!(ended.refusal().contains("state of replication") && ended.err.contains("--print-command"), "{}", ended.err);
+}

@@ -53,9 +53,7 @@ pub fn database(#[wasm_bindgen(unchecked_param_type = "DatabaseOptions")] option
             };
             reading.set(name, &text).map_err(error)?;
         }
-        let search =
-            DatabaseSearch::new(&reading.configuration).map_err(error)?.with_assumptions(reading.assumptions());
-        let search = search.with_unread_input(reading.may_hide_a_loss()).with_remedies(options.remedy != Some(false));
+        let search = DatabaseSearch::of_reading(&reading).map_err(error)?.with_remedies(options.remedy != Some(false));
         to_js(&DatabaseReport::new(search.finish().map_err(error)?, Some(&reading)))
     })
 }

@@ -30,6 +30,8 @@ mod value;
 
 pub use configuration::{Configuration, SettingError};
 #[cfg(feature = "files")]
+#[doc(hidden)]
+pub use files::InputState;
 pub use files::{FILE_BYTES_LIMIT, FileError, Gap, Key, MAX_FILE_BYTES, Origin, Reading, read_files};
 pub use preset::{Preset, Words};
 pub use safeguards::Safeguard;

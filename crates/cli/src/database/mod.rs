@@ -78,8 +78,7 @@ pub fn database(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
         let name = name.trim().strip_prefix("system.").unwrap_or(name.trim());
         reading.set(name, unquoted.unwrap_or(value)).context("--set")?;
     }
-    let answer = DatabaseSearch::new(&reading.configuration)?.with_assumptions(reading.assumptions());
-    let answer = answer.with_unread_input(reading.may_hide_a_loss()).with_remedies(!arguments.no_remedy).finish()?;
+    let answer = DatabaseSearch::of_reading(&reading)?.with_remedies(!arguments.no_remedy).finish()?;
     let check = Check { failures: &arguments.fail_on, max_loss: arguments.max_loss, max_outage: arguments.max_outage };
     check.validate(&answer)?;
     let report = DatabaseReport::new(answer.clone(), Some(&reading));

@@ -78,6 +78,7 @@ pub(super) struct Collector<'a> {
     keys: BTreeMap<Position, Vec<Key>>,
     notes: Vec<String>,
     differences: Vec<String>,
+    present_fault: Option<String>,
     gaps: Vec<Gap>,
     gap_positions: Vec<Position>,
     /// The settings that are given by something other than an entry.
@@ -96,6 +97,7 @@ impl<'a> Collector<'a> {
             keys: BTreeMap::new(),
             notes: Vec::new(),
             differences: Vec::new(),
+            present_fault: None,
             gaps: Vec::new(),
             gap_positions: Vec::new(),
             given: BTreeMap::new(),
@@ -181,6 +183,12 @@ impl<'a> Collector<'a> {
     pub fn difference(&mut self, sentence: &str) {
         self.differences.push(sentence.to_owned());
         self.note(sentence.to_owned());
+    }
+
+    /// Reports what is wrong with the server now. The first such fault leads the answer.
+    pub fn present_fault(&mut self, sentence: &str) {
+        self.present_fault.get_or_insert_with(|| sentence.to_owned());
+        self.difference(sentence);
     }
 
     pub fn has_gap_at(&self, place: Place) -> bool {
@@ -385,7 +393,9 @@ impl<'a> Collector<'a> {
             _ => self.estimated.contains(&setting.name) || setting.name.ends_with("factor"),
         };
         let assumed = self.system().settings().iter().filter(is_assumed).map(|setting| setting.name).collect();
-        let written = self.system().settings().iter().filter_map(|setting| self.get(setting.name));
+        // An ignored setting keeps its default, so that value was not read.
+        let used = self.system().settings().iter().filter(|setting| setting.support != Support::Ignored);
+        let written = used.filter_map(|setting| self.get(setting.name));
         let written = written.map(|entry| (entry.name, entry.place.file.priority.origin()));
         let origins = self.given.clone().into_iter().chain(written).collect();
         let lacks_binary_log = self.system() == System::MariaDb && !self.configuration.flag("log_bin");
@@ -395,6 +405,7 @@ impl<'a> Collector<'a> {
             assumed,
             gaps: self.gaps,
             differences: self.differences,
+            present_fault: self.present_fault,
             status_limits: self.limits,
             origins,
             lacks_binary_log,

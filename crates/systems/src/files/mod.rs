@@ -11,6 +11,7 @@
 //! files, which is matched by the end of its path. A byte order mark is an error for PostgreSQL and Redis, hides a key
 //! on the first line from Kafka, and is skipped in YAML.
 
+mod absent;
 mod cassandra;
 mod collector;
 mod cross_checks;
@@ -35,6 +36,7 @@ mod tests;
 mod unapplied;
 mod version;
 
+pub use absent::InputState;
 pub use reading::{FileError, Gap, Key, Origin, Reading};
 
 use crate::manager::Manager;

@@ -28,6 +28,8 @@ pub struct Reading {
     pub manager: Option<&'static str>,
     /// The notes that say where the replication that is happening differs from the settings.
     pub differences: Vec<String>,
+    /// What is wrong with the server now, as a sentence, if its status shows that. It is also one of the differences.
+    pub present_fault: Option<String>,
     /// The version of the server, if the input has the output of [`System::status_command`].
     pub observed_version: Option<String>,
     /// The major version in the tag of the server's image, if it is not the one that is modelled.
@@ -98,6 +100,7 @@ impl From<Configuration> for Reading {
             gaps: Vec::new(),
             manager: None,
             differences: Vec::new(),
+            present_fault: None,
             observed_version: None,
             image_version: None,
             unknown_lag: None,

@@ -62,8 +62,14 @@ fn postgresql(configuration: &Configuration, preset: &mut Preset) -> Vec<Limit> 
     }
     vec![
         Limit::always("A commit whose wait for a standby is cancelled reports success, and a failover can lose it."),
-        Limit::always(
-            "Crash recovery takes no time, and a standby with an empty disk or missing WAL is rebuilt without an operator.",
+        Limit::always("Crash recovery takes no time, and a standby with an empty disk is rebuilt without an operator."),
+        Limit::when(
+            configuration.flag("standbys"),
+            "A frozen standby later receives all that was sent to it. A real one keeps only about 4 MB in its socket's buffers, and loses the rest with the primary.",
+        ),
+        Limit::when(
+            configuration.flag("standbys"),
+            "A standby that falls behind the WAL that the primary keeps gets a full copy by itself. A real one never follows again, unless it has a replication slot or a WAL archive.",
         ),
     ]
 }

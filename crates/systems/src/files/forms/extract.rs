@@ -48,6 +48,7 @@ enum FindingKind {
     Storage(String),
     /// What a server does, where its settings suggest otherwise.
     Difference(String),
+    PresentFault(String),
 }
 
 pub(in crate::files) struct Extract<'a> {
@@ -225,6 +226,10 @@ impl<'a> Extract<'a> {
         self.findings.push(Finding { line: 1, kind: FindingKind::Difference(sentence.to_owned()) });
     }
 
+    pub fn present_fault(&mut self, sentence: &str) {
+        self.findings.push(Finding { line: 1, kind: FindingKind::PresentFault(sentence.to_owned()) });
+    }
+
     pub fn refuse(&mut self, line: usize, message: &str) {
         let place = self.file.at(line);
         self.refusal.get_or_insert_with(|| place.refusal(message));
@@ -270,6 +275,7 @@ impl<'a> Extract<'a> {
                 FindingKind::Gap { .. } if is_observed && self.manager.is_some() && !self.is_live() => {}
                 FindingKind::Storage(sentence) => collector.gap(place, sentence, None),
                 FindingKind::Difference(sentence) => collector.difference(sentence),
+                FindingKind::PresentFault(sentence) => collector.present_fault(sentence),
                 FindingKind::Given { key, setting, value } => collector.give(place, key, setting, value.as_str())?,
                 FindingKind::Suggested { setting, value } => {
                     collector.estimate(setting, value.as_str()).map_err(|error| place.error(error.message))?;

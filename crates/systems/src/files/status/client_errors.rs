@@ -1,4 +1,4 @@
-//! Recognizes a client's error message that was given in place of a status.
+//! Recognizes a client's error message, or the output of another command, that was given in place of a status.
 //!
 //! Some clients print errors to standard output, so a user who pipes the command never sees them.
 
@@ -52,11 +52,19 @@ const ERRORS: [ClientError; 5] = [
     },
 ];
 
+/// How a line begins in the output of `INFO replication`, `SHOW REPLICA STATUS` and `pg_stat_replication`.
+const OTHER_STATUSES: [&str; 4] = ["connected_slaves:", "Slave_IO_Running:", "Replica_IO_Running:", "sync_state  "];
+const NO_SETTINGS: &str =
+    "this shows the state of replication, but not the settings that decide what is lost; give the configuration file";
+
 pub(super) fn refuse(file: &File) -> Result<(), FileError> {
     for line in listing::lines(file) {
         let text = line.text.trim_start_matches("(error) ");
         if let Some(error) = ERRORS.iter().find(|error| error.prefixes.iter().any(|prefix| text.starts_with(prefix))) {
             return Err(file.at(line.number).refusal(error.advice));
+        }
+        if OTHER_STATUSES.iter().any(|prefix| text.starts_with(prefix)) {
+            return Err(file.at(line.number).refusal(NO_SETTINGS).or_ask_server());
         }
     }
     Ok(())

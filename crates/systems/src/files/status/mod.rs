@@ -11,6 +11,7 @@ mod patroni;
 mod postgresql;
 mod redis;
 
+use super::REPLICAS_LIMIT;
 use super::file::File;
 use super::forms::{Extract, live};
 use super::reading::FileError;
@@ -108,12 +109,28 @@ fn observe_machines<'t>(line: usize, addresses: impl Iterator<Item = &'t str>, e
 
 /// Reports a state that the model can't start from. The answer is then for the cluster once it is repaired.
 fn report_stalled(line: usize, problem: &str, extract: &mut Extract) {
-    extract.difference(&format!("{problem}."));
+    extract.present_fault(&format!("{problem}."));
     extract.gap(
         line,
         "The server's present state is not simulated, so the answer is for the cluster once it is repaired.",
         None,
     );
+}
+
+/// Takes the number of replicas. If writes need more, the repaired cluster is assumed to have those.
+fn observe_replicas(line: usize, key: &'static str, name: &'static str, count: ReplicaCount, extract: &mut Extract) {
+    if count.needed > count.connected {
+        extract.suggest(line, name, count.needed.min(REPLICAS_LIMIT));
+        extract.difference(&format!("Connected {name}: {}. The answer assumes {}.", count.connected, count.needed));
+    } else {
+        extract.give(line, key, name, count.connected.min(REPLICAS_LIMIT));
+    }
+}
+
+#[derive(Clone, Copy)]
+struct ReplicaCount {
+    connected: usize,
+    needed: usize,
 }
 
 /// Reports voters that are down. The model counts only the others, which is exact if they need the same majority.

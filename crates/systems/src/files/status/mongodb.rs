@@ -107,7 +107,7 @@ fn read_concerns(root: Item, voters: &Voters, extract: &mut Extract) {
     extract.give(line, "w", "w", w);
     let needed = majority(voters.count()).min(voters.with_data.len());
     if w == "majority" && running(root, &voters.with_data).len() < needed {
-        report_stalled(line, "Writes hang, because too few members with data are up for w: majority", extract);
+        report_stalled(line, "Writes hang now, because too few members with data are up for w: majority", extract);
     }
     extract.give(line, "j", "j", write.find("j").map_or("default", Item::text));
     let reads_majority = root.get("defaults/defaultReadConcern/level").text() == "majority";

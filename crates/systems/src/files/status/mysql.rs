@@ -1,7 +1,6 @@
 //! The status of MySQL or MariaDB.
 
-use super::{INCOMPLETE, OWN_HOST, observe_machines, observe_version, report_stalled};
-use crate::files::REPLICAS_LIMIT;
+use super::{INCOMPLETE, OWN_HOST, ReplicaCount, observe_machines, observe_replicas, observe_version, report_stalled};
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::syntax::listing::{Line, Row};
@@ -51,7 +50,7 @@ impl<'t> Status<'t> {
 
 /// The replication that is happening, whatever the settings say.
 struct Replication {
-    replicas: usize,
+    replicas: ReplicaCount,
     is_semi_synchronous: bool,
 }
 
@@ -79,8 +78,8 @@ pub(super) fn extract<'a>(file: &'a File<'a>, lines: &[Line<'a>]) -> Option<Extr
             extract.set(row.line, row.key, row.value);
         }
     }
-    extract.give(line, "Binlog Dump", "replicas", replicas.min(REPLICAS_LIMIT));
-    if replicas > 0 {
+    observe_replicas(line, "Binlog Dump", "replicas", replicas, &mut extract);
+    if replicas.connected.max(replicas.needed) > 0 {
         extract.unknown_lag = Some(
             "This server doesn't know how far its replicas are behind. `SHOW REPLICA STATUS` shows that on each replica.",
         );
@@ -116,7 +115,8 @@ fn check_role(status: &Status, extract: &mut Extract) {
 }
 
 fn replication(status: &Status, line: usize, connected: usize, extract: &mut Extract) -> Replication {
-    let asynchronous = Replication { replicas: connected, is_semi_synchronous: false };
+    let mut replicas = ReplicaCount { connected, needed: 0 };
+    let asynchronous = Replication { replicas, is_semi_synchronous: false };
     if !status.is_on(ENABLED) {
         return asynchronous;
     }
@@ -127,16 +127,16 @@ fn replication(status: &Status, line: usize, connected: usize, extract: &mut Ext
         extract.difference("Semi-synchronous replication is enabled, but has fallen back to asynchronous, or will at the next commit. The answer is for that state.");
         return asynchronous;
     }
-    let mut replicas = connected;
     if acking < awaited {
-        let problem = format!("Commits hang, because they wait for {awaited} of the replicas and {acking} can answer");
+        let problem =
+            format!("Commits hang now, because they wait for {awaited} of the replicas and {acking} can answer");
         report_stalled(line, &problem, extract);
-        replicas = connected.max(awaited);
+        replicas.needed = awaited;
     } else if acking < connected {
         extract.difference(&format!(
             "Only {acking} of the {connected} replicas are semi-synchronous, so the answer counts only those."
         ));
-        replicas = acking;
+        replicas.connected = acking;
     }
     Replication { replicas, is_semi_synchronous: true }
 }

@@ -42,7 +42,7 @@ impl<'t> Patroni<'t> {
         let mut has_fallen_back = false;
         if self.chooses_standbys() && synchronous == 0 {
             if self.is_on("synchronous_mode_strict") {
-                report_stalled(1, "Commits hang, because strict mode has no synchronous standby", extract);
+                report_stalled(1, "Commits hang now, because strict mode has no synchronous standby", extract);
             } else {
                 extract.difference(
                     "`synchronous_mode` is on, but no standby is synchronous now, so commits wait for none.",

@@ -2,8 +2,7 @@
 
 use super::lag::{self, Lag};
 use super::patroni::Patroni;
-use super::{INCOMPLETE, OWN_HOST, observe_machines, observe_version, report_stalled};
-use crate::files::REPLICAS_LIMIT;
+use super::{INCOMPLETE, OWN_HOST, ReplicaCount, observe_machines, observe_replicas, observe_version, report_stalled};
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::syntax::listing::{self, Line};
@@ -220,8 +219,8 @@ fn read_replication(status: &Status, patroni: Option<&Patroni>, extract: &mut Ex
         if patroni.chooses_standbys() {
             // Strict mode writes `*` while it has no standby. The repaired cluster has one.
             let awaits_any = status.get("synchronous_standby_names").is_some_and(|row| row.value.contains('*'));
-            let count = standbys.len().min(patroni.members - 1).max(usize::from(awaits_any));
-            return extract.give(1, "pg_stat_replication", "standbys", count);
+            let count = ReplicaCount { connected: standbys.len().min(patroni.members - 1), needed: awaits_any.into() };
+            return observe_replicas(1, "pg_stat_replication", "standbys", count, extract);
         }
     }
     named_standbys(status, &standbys, level, extract);
@@ -294,7 +293,7 @@ fn named_standbys(status: &Status, standbys: &[Standby], level: CommitLevel, ext
     let Some(row) = status.get("synchronous_standby_names") else { return };
     let awaited: Vec<&str> = standbys.iter().filter(|one| one.is_synchronous).map(|one| one.name).collect();
     let mut value = row.value.to_owned();
-    let mut count = standbys.len();
+    let mut count = ReplicaCount { connected: standbys.len(), needed: 0 };
     match StandbyNames::parse(row.value) {
         Some(mut list) if awaited.len() >= list.count => {
             let listed = list.names.len();
@@ -303,7 +302,7 @@ fn named_standbys(status: &Status, standbys: &[Standby], level: CommitLevel, ext
                 extract.difference("Not all standbys in `synchronous_standby_names` are connected, so the answer counts only those that are.");
             }
             // Several standbys can share one name.
-            if awaited.len() > list.names.len() && awaited.len() == count {
+            if awaited.len() > list.names.len() && awaited.len() == count.connected {
                 list.names = vec!["*".to_owned()];
             }
             value = list.to_string();
@@ -311,16 +310,16 @@ fn named_standbys(status: &Status, standbys: &[Standby], level: CommitLevel, ext
         Some(list) if level.waits_for_standbys() => {
             if status.shows_all_standbys() {
                 let problem = format!(
-                    "Commits hang, because they wait for {} of the named standbys and {} can answer",
+                    "Commits hang now, because they wait for {} of the named standbys and {} can answer",
                     list.count,
                     awaited.len()
                 );
                 report_stalled(row.line, &problem, extract);
             }
-            count = count.max(list.count);
+            count.needed = list.count;
         }
         _ => {}
     }
     extract.set(row.line, row.name, &value);
-    extract.give(row.line, "pg_stat_replication", "standbys", count.min(REPLICAS_LIMIT));
+    observe_replicas(row.line, "pg_stat_replication", "standbys", count, extract);
 }

@@ -1,11 +1,11 @@
 //! The status of Redis.
 
 use super::lag::{self, Lag};
-use super::{INCOMPLETE, OWN_HOST, observe_machines, observe_version, report_stalled};
+use super::{INCOMPLETE, OWN_HOST, ReplicaCount, observe_machines, observe_replicas, observe_version, report_stalled};
+use crate::files::SENTINELS_LIMIT;
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::syntax::listing::{self, Line, Row};
-use crate::files::{REPLICAS_LIMIT, SENTINELS_LIMIT};
 use crate::manager::Manager;
 use crate::system::System;
 
@@ -133,13 +133,13 @@ fn count_replicas(status: &Status, line: usize, extract: &mut Extract) {
     if online < needed {
         report_stalled(
             line,
-            "Writes are refused, because fewer replicas are connected than `min-replicas-to-write`",
+            "Writes are refused now, because fewer replicas are connected than `min-replicas-to-write`",
             extract,
         );
     } else if replicas.len() < needed {
         report_stalled(line, "`min-replicas-to-write` is met only by counting a replica that lags", extract);
     }
-    extract.give(line, "connected_slaves", "replicas", replicas.len().max(needed).min(REPLICAS_LIMIT));
+    observe_replicas(line, "connected_slaves", "replicas", ReplicaCount { connected: replicas.len(), needed }, extract);
 }
 
 fn count_sentinels(status: &Status, extract: &mut Extract) {
@@ -154,7 +154,7 @@ fn check_storage(status: &Status, line: usize, extract: &mut Extract) {
     let used: u64 = extract.parse(status.field("used_memory")).unwrap_or(0);
     let limit: u64 = extract.parse(status.field("maxmemory")).unwrap_or(0);
     if limit > 0 && used >= limit && status.has("maxmemory_policy", "noeviction") {
-        report_stalled(line, "Writes are refused, because the server has reached `maxmemory`", extract);
+        report_stalled(line, "Writes are refused now, because the server has reached `maxmemory`", extract);
     }
     let is_rewriting = status.has("aof_rewrite_in_progress", "1") || status.has("aof_rewrite_scheduled", "1");
     if is_rewriting && status.has("aof_last_rewrite_time_sec", "-1") {
