@@ -9,10 +9,12 @@
 pub mod analysis;
 mod session;
 
-#[doc(hidden)]
 pub use session::HEADLESS_TITLE;
 #[doc(hidden)]
 pub use session::InterpreterTimeouts;
+#[doc(hidden)]
+#[doc(hidden)]
+pub use session::RunInput;
 #[doc(hidden)]
 pub use session::load_reader_and_judge;
 pub use session::{

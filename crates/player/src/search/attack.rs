@@ -5,16 +5,18 @@ use std::collections::VecDeque;
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::text::listed;
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{Command, ServerStatus};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
-use replicarium_session::analysis::{Progress, Search, SearchGoal, SearchResult, SearchSettings};
+use replicarium_session::analysis::write_probe::refuses_writes;
+use replicarium_session::analysis::{
+    Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult, SearchSettings,
+};
 
-use super::cost::refuses;
-use super::fix::{FixProgress, FixSearch};
 use super::replay::{Replay, commands_of};
 use super::report::Report;
 use super::verdict;
+use crate::action::SERVERS_LIMIT;
 use crate::board::Board;
 use crate::board::trial::{AttackStep, Fix, Loss};
 use crate::story::{in_plain_words, short_name};
@@ -73,16 +75,28 @@ pub(crate) fn begin(session: &Session, Order { kills, repeated }: Order, schedul
     settings.schedules = schedules;
     // They write a file of their own, which the table doesn't have.
     settings.runs_loads = false;
-    let phase = repeated.map_or_else(|| Phase::Killing(session.world().servers().collect()), Phase::Repeating);
+    settings.limits_singles = true;
+    let phase = repeated.map_or_else(|| Phase::Killing(sets_of_servers(session, kills)), Phase::Repeating);
     Box::new(Work { session: session.clone(), settings, phase })
 }
 
+/// Every set of up to so many servers that are not killed, the smallest first.
+fn sets_of_servers(session: &Session, most: usize) -> VecDeque<Vec<ServerId>> {
+    let mut sets = vec![Vec::new()];
+    for server in session.view().servers.iter().filter(|server| server.status != ServerStatus::Killed) {
+        let larger = sets.iter().filter(|set| set.len() < most).map(|set| [set.as_slice(), &[server.id]].concat());
+        sets.extend(larger.collect::<Vec<_>>());
+    }
+    sets.sort_by_key(Vec::len);
+    sets.into_iter().skip(1).collect()
+}
+
 enum Phase {
-    /// The simplest attack is a single kill. These servers are yet to be tried.
-    Killing(VecDeque<ServerId>),
+    /// The simplest attack kills some servers at once. These sets are yet to be tried.
+    Killing(VecDeque<Vec<ServerId>>),
     Searching(Box<Search>),
     Repeating(Vec<TimedCommand>),
-    Fixing(Box<FixSearch>),
+    Fixing(Box<RemedySearch>),
     Ended,
 }
 
@@ -96,10 +110,10 @@ impl Attacker for Work {
     fn go_on(&mut self, has_time: &mut dyn FnMut() -> bool) -> Option<Finding> {
         let waiting = Finding::Progress(Progress { done: 0, total: 0 });
         Some(match std::mem::replace(&mut self.phase, Phase::Ended) {
-            Phase::Killing(mut servers) => match servers.pop_front() {
-                Some(server) => {
-                    self.phase = Phase::Killing(servers);
-                    self.try_kill(server).unwrap_or(waiting)
+            Phase::Killing(mut sets) => match sets.pop_front() {
+                Some(servers) => {
+                    self.phase = Phase::Killing(sets);
+                    self.try_kills(&servers).unwrap_or(waiting)
                 }
                 None => self.begin_search().map_or_else(refusal, |()| waiting),
             },
@@ -118,12 +132,11 @@ impl Attacker for Work {
                 if replay.is_complete { self.found(commands, replay, None) } else { refusal(OTHER_CLUSTER.to_owned()) }
             }
             Phase::Fixing(mut fixes) => match fixes.go_on(has_time) {
-                FixProgress::Open => {
+                Some(_) => {
                     self.phase = Phase::Fixing(fixes);
                     waiting
                 }
-                FixProgress::Found(fix, confirmation) => Finding::Fix(Some((fix, confirmation))),
-                FixProgress::None => Finding::Fix(None),
+                None => Finding::Fix(fixes.remedy().map(tested_fix)),
             },
             Phase::Ended => return None,
         })
@@ -136,9 +149,21 @@ fn refusal(sentence: String) -> Finding {
     Finding::Nothing { sentence, can_kill_more: false, report: None }
 }
 
+fn tested_fix(remedy: &SearchRemedy) -> (Fix, String) {
+    let fix = Fix { description: remedy.instruction().to_owned(), commands: remedy.commands().to_vec() };
+    let runs = counted(remedy.coverage.schedules, "other run");
+    let file = listed(&remedy.coverage.files.iter().map(|file| short_name(file)).collect::<Vec<_>>());
+    let tested = format!(
+        "The fix is to {}. With it, the same attack loses nothing, and {file} lost no write in {runs}.",
+        fix.description
+    );
+    (fix, tested)
+}
+
 impl Work {
-    fn try_kill(&mut self, server: ServerId) -> Option<Finding> {
-        let commands = vec![TimedCommand { at: Time::ZERO, command: Command::Kill { server } }];
+    fn try_kills(&mut self, servers: &[ServerId]) -> Option<Finding> {
+        let kill = |server: &ServerId| TimedCommand { at: Time::ZERO, command: Command::Kill { server: *server } };
+        let commands: Vec<TimedCommand> = servers.iter().map(kill).collect();
         let replay = Replay::of(&commands, &self.session);
         let files: Vec<String> = replay.losses.iter().map(|loss| short_name(&loss.file)).collect();
         if files.is_empty() {
@@ -146,12 +171,11 @@ impl Work {
         }
         let report = Report {
             summary: Some(format!(
-                "A kill of {server} destroys its disk, and with it an acknowledged write to {}.",
+                "Killing {} destroys every disk that has an acknowledged write to {}.",
+                listed(servers),
                 listed(&files)
             )),
-            coverage:
-                "The search first kills each server in turn, without any other fault. It stops at the first loss."
-                    .to_owned(),
+            coverage: "The search first tries kills alone, the fewest first. It stops at the first loss.".to_owned(),
             ..Report::default()
         };
         Some(self.found(commands, replay, Some(report)))
@@ -174,7 +198,8 @@ impl Work {
         let Some(found) = &result.counterexample else {
             let world = self.session.copy_of_world();
             let board = Board::now(&self.session);
-            let blocked = board.files().find(|row| row.exists() && refuses(&world, &world.ledger_row(row.file), 0));
+            let blocked =
+                board.files().find(|row| row.exists() && refuses_writes(&world, &world.ledger_row(row.file), 0));
             let caveat = match blocked {
                 Some(row) => format!("But {} takes no writes now, so that says little.", short_name(&row.name)),
                 None => "That is no proof.".to_owned(),
@@ -184,8 +209,7 @@ impl Work {
             return Finding::Nothing { sentence, can_kill_more, report: Some(report) };
         };
         // The caption says what the backup has.
-        let why = found.why.split(" Afterwards, ").next().unwrap_or_default();
-        let report = Some(Report { summary: Some(in_plain_words(why, &view)), ..report });
+        let report = Some(Report { summary: Some(in_plain_words(&found.cause, &view)), ..report });
         let commands = commands_of(found, &self.session);
         let replay = Replay::of(&commands, &self.session);
         if replay.losses.is_empty() {
@@ -205,8 +229,9 @@ impl Work {
             let files = losses.iter().map(|loss| loss.file.clone()).collect();
             let mut settings = self.settings.clone();
             settings.schedules = (settings.schedules / CONFIRMING_DIVISOR).max(1);
-            self.phase =
-                Phase::Fixing(Box::new(FixSearch::new(self.session.clone(), commands.clone(), files, settings)));
+            let fixes =
+                RemedySearch::in_running_cluster(&self.session, commands.clone(), files, settings, SERVERS_LIMIT);
+            self.phase = fixes.map_or(Phase::Ended, |fixes| Phase::Fixing(Box::new(fixes)));
         }
         Finding::Attack(Attack { commands, steps, losses }, report)
     }
@@ -218,6 +243,9 @@ fn what_was_tried(result: &SearchResult) -> String {
         return verdict::sentence(result);
     }
     let runs = counted(coverage.schedules, "run");
-    let kills = counted(coverage.lost_disks as u64, "kill");
-    format!("The search lost no write in {runs} with crashes, network faults and at most {kills} each.")
+    let kills = match coverage.lost_disks {
+        1 => "any one kill".to_owned(),
+        count => format!("any {count} kills at once"),
+    };
+    format!("No write was lost to {kills}, or in {runs} with crashes, network faults and kills.")
 }

@@ -5,21 +5,18 @@
 //! combinations of servers.
 
 use replicarium_engine::replication::counted;
-use replicarium_engine::sim::{ClientId, Content, ServerId, Span};
-use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Command, FileRequest, OutcomeView, Placement, World};
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::World;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_session::Session;
+use replicarium_session::analysis::write_probe::{refuses_writes, timed_write};
 
 /// The number of files that are measured. Each gets `WRITES` writes.
 const FILES: usize = 6;
 const WRITES: u64 = 5;
-/// A write that takes longer than this many slices counts as failed.
-const SLICES: usize = 20;
-const SLICE: Span = Span::from_millis(250);
 
-/// The most servers that are crashed. The others then get `FAILOVER` to take over.
+/// The most servers that are crashed.
 const DOWN_LIMIT: usize = 3;
-const FAILOVER: Span = Span::from_millis(3_000);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Cost {
@@ -40,7 +37,8 @@ impl Cost {
         let unit = if session.description().splits_files() { " shards" } else { "" };
         let copies = range(rows.iter().map(|row| row.copies.len() as u64), unit);
         let measured = &rows[..rows.len().min(FILES)];
-        let refusal = match (0..=DOWN_LIMIT).find(|down| measured.iter().any(|row| refuses(&world, row, *down))) {
+        let refusal = match (0..=DOWN_LIMIT).find(|down| measured.iter().any(|row| refuses_writes(&world, row, *down)))
+        {
             _ if measured.is_empty() => "not measured".to_owned(),
             Some(down) => format!("with {} down", counted(down as u64, "server")),
             None => format!("not even with {DOWN_LIMIT} servers down"),
@@ -50,39 +48,10 @@ impl Cost {
     }
 }
 
-/// Whether no server takes a write once the first so many servers of a file have crashed.
-pub(super) fn refuses(world: &World, row: &LedgerRow, down: usize) -> bool {
-    let mut world = world.clone();
-    for (server, _) in row.copies.iter().take(down) {
-        // One that is down already stays so.
-        world.apply(Command::Crash { server: *server }).ok();
-    }
-    world.advance(world.now() + FAILOVER);
-    let running = row.copies.iter().skip(down).map(|(server, _)| Some(*server));
-    [None].into_iter().chain(running).all(|via| write(&mut world, &row.name, via).is_none())
-}
-
 /// The mean write latency in milliseconds, or `None` if a write fails.
 fn latency(world: &mut World, file: &str) -> Option<u64> {
-    let micros: u64 = (0..WRITES).map(|_| write(world, file, None)).sum::<Option<u64>>()?;
+    let micros: u64 = (0..WRITES).map(|_| timed_write(world, file, None).map(Span::as_micros)).sum::<Option<u64>>()?;
     Some((micros / WRITES + 500) / 1_000)
-}
-
-/// The microseconds that a write takes, through this server or else the usual one. None if it fails.
-fn write(world: &mut World, file: &str, via: Option<ServerId>) -> Option<u64> {
-    let request =
-        FileRequest::Write { file: file.to_owned(), content: Content::new(b"1"), placement: Placement::EveryServer };
-    let id = world.apply(Command::ByClient { client: ClientId(1), via, request }).ok()??;
-    (0..SLICES).find(|_| {
-        world.advance(world.now() + SLICE);
-        world.drop_events();
-        world.outcome_of(id).is_some()
-    })?;
-    let write = world.view().operations.into_iter().find(|one| one.id == id)?;
-    if !matches!(write.outcome, OutcomeView::Ok { .. }) {
-        return None;
-    }
-    Some(write.ended?.since(write.started).as_micros())
 }
 
 fn range(values: impl Iterator<Item = u64>, unit: &str) -> String {

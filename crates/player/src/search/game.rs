@@ -213,7 +213,7 @@ impl Game {
         self.fixes.extend(settings);
         self.fixed = self.found().cloned();
         self.rerun = None;
-        self.change = Some(remedy.advice.split_inclusive(". ").next().unwrap_or_default().trim_end().to_owned());
+        self.change = Some(remedy.instruction().to_owned());
         self.applied.push(remedy);
         self.work = Some(Work::Opening(Box::new(opening)));
         self.result = None;

@@ -2,7 +2,6 @@
 
 pub(crate) mod attack;
 pub(crate) mod cost;
-mod fix;
 pub(crate) mod form;
 pub(crate) mod game;
 mod replay;

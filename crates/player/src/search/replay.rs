@@ -56,7 +56,7 @@ impl Replay {
             rows = with_copies(&rows, &session, &trial);
             replay.steps.push(AttackStep {
                 label: label(&timed.command),
-                is_failed_write: false,
+                unacknowledged_on: None,
                 rows: rows.clone(),
                 trial: trial.clone(),
             });
@@ -64,9 +64,14 @@ impl Replay {
         let operations = session.view().operations;
         for (step, write) in replay.steps.iter_mut().zip(writes) {
             let write = operations.iter().find(|operation| Some(operation.id) == write);
-            step.is_failed_write = write.is_some_and(|write| !matches!(write.outcome, OutcomeView::Ok { .. }));
-            if step.is_failed_write {
-                step.label.push_str(", which fails");
+            if let Some(write) = write.filter(|write| !matches!(write.outcome, OutcomeView::Ok { .. })) {
+                step.label.push_str(", which gets no ack");
+                let content = session.written_by(write.id);
+                let has_it = |server: &ServerId| {
+                    let copy = session.durable_copy(*server, write.file);
+                    content.is_some() && copy.is_some_and(|copy| copy.content.as_ref() == content)
+                };
+                step.unacknowledged_on = Some(session.world().servers().filter(has_it).collect());
             }
         }
         replay.judge(&board, real, &session);

@@ -17,11 +17,7 @@ fn lost_disks(coverage: &Coverage) -> usize {
 pub(crate) fn sentence(result: &SearchResult) -> String {
     let SearchResult { counterexample, coverage, .. } = result;
     if let Some(found) = counterexample {
-        // Nothing has happened to the user's own run.
-        return found
-            .sentence
-            .strip_suffix(" is lost.")
-            .map_or_else(|| found.sentence.clone(), |start| format!("{start} would be lost."));
+        return found.forecast.clone();
     }
     let runs = counted(coverage.schedules, "run");
     if !result.is_complete {

@@ -10,6 +10,8 @@ mod remedy;
 mod search;
 mod trouble;
 mod why;
+#[doc(hidden)]
+pub mod write_probe;
 
 pub use audit::{
     Audit, AuditCase, AuditFindings, AuditSettings, Fault, Finding, Harm, HarmDone, Progress, WritesInFlight,

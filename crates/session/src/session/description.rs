@@ -128,16 +128,16 @@ impl Session {
         };
         if let Some(&file) = backup.missing.first() {
             let name = self.file_name(file);
-            let cure = match (self.world.lost_write(file), self.advice(file)) {
-                (Some(_), advice) => {
+            let cure = match (self.world.is_data_lost(file), self.advice(file)) {
+                (true, advice) => {
                     let advice = advice.map(|advice| format!(" {advice}")).unwrap_or_default();
                     let restore = if self.restorable(file).is_some() { "restore, " } else { "" };
                     format!(
                         "Acknowledged data of {name} is lost.{advice} The backup skips {name} until you {restore}rewrite or delete that file."
                     )
                 }
-                (None, Some(advice)) => advice.to_string(),
-                (None, None) => format!("The next job copies {name} if it can reach that file's servers."),
+                (false, Some(advice)) => advice.to_string(),
+                (false, None) => format!("The next job copies {name} if it can reach that file's servers."),
             };
             text = format!("{text} {cure}");
         }

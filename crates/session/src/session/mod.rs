@@ -10,6 +10,7 @@ mod expectation_text;
 mod expectations;
 mod experiment;
 mod history;
+mod input;
 mod interpreter_timeout;
 mod link;
 mod live_chaos;
@@ -40,6 +41,7 @@ use std::sync::{Arc, OnceLock};
 pub use self::branches::{
     BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, Fork, StoredBranches, Turn, command_label,
 };
+pub use self::input::RunInput;
 pub use address::SharedAddress;
 pub use anomaly::Anomaly;
 pub use events::{EventIter, EventList, Subject};

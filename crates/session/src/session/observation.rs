@@ -1,5 +1,6 @@
 //! What can be seen of a session's present: its view, its ledger, its checks and its events.
 
+use replicarium_engine::check::Outage;
 use replicarium_engine::check::{Metrics, Violation};
 use replicarium_engine::replication::Epoch;
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId};
@@ -71,6 +72,12 @@ impl Session {
     #[must_use]
     pub fn metrics(&self) -> Metrics {
         self.observer.metrics(&self.world)
+    }
+
+    /// The latest times in which no request succeeded, oldest first. Slow successes are no outage.
+    #[must_use]
+    pub fn outages(&self) -> Vec<Outage> {
+        self.observer.meter.as_ref().map(|meter| meter.outages(self.now())).unwrap_or_default()
     }
 
     /// The invariant violations so far, oldest first.

@@ -57,7 +57,8 @@ impl Observer {
     }
 
     pub fn start_measuring(&mut self, world: &World) {
-        self.meter = Some(Meter::new(world, world.now()));
+        let attempt_time_out = world.settings().clients.iter().map(|client| client.attempt_time_out).min();
+        self.meter = Some(Meter::new(world, world.now()).with_attempt_time_out(attempt_time_out));
     }
 
     pub fn metrics(&self, world: &World) -> Metrics {

@@ -9,6 +9,7 @@ use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{OperationKind, OperationView, World};
 
 use super::clients::{ProbeClient, SEPARATE_LIMIT};
+use super::fault::Topology;
 use crate::analysis::experiment::settling::{settling_limit, settling_time};
 use crate::session::Session;
 use crate::session::patience::{client_timeout, client_timeout_limit};
@@ -29,6 +30,15 @@ pub(super) fn unchecked(session: &Session, rows: &[LedgerRow]) -> Vec<String> {
         notes.push("The audit does not check the writes whose clients are still waiting for an answer.".to_owned());
     }
     notes
+}
+
+/// The assumption on which the survival of a zone's loss may rest.
+pub(super) fn coordinator_site(topology: &Topology, world: &World) -> Option<String> {
+    let zones = topology.servers.iter().map(|(_, zone)| zone).collect::<BTreeSet<_>>().len();
+    let has_coordinator = !topology.coordinators.is_empty() && world.settings().needs_coordinator();
+    let site = if zones == 2 { "a third site" } else { "a site of its own" };
+    (has_coordinator && zones > 1 && !topology.shared_zones().is_empty())
+        .then(|| format!("The coordinator is outside all zones, so surviving the loss of a zone assumes {site}."))
 }
 
 /// Notes on the shortcuts that the audit takes to save time.

@@ -149,6 +149,7 @@ impl Audit {
             topology.coordinators.clear();
             notes.push("This system has no separate coordinator, so no fault was aimed at one.".to_owned());
         }
+        notes.extend(limits::coordinator_site(&topology, &world));
         let has_reboots = !is_idle_only && world.settings().policy.control.defers_syncs();
         let mut faults = list::singles(&topology, has_reboots, settings.singles_limit, &mut notes);
         let pairs =

@@ -1,6 +1,6 @@
 //! An audit's findings, as text and as data.
 
-use replicarium_engine::sim::{ClientId, Time};
+use replicarium_engine::sim::{ClientId, NodeId, Time};
 use replicarium_engine::text::listed;
 use serde::Serialize;
 
@@ -104,6 +104,18 @@ impl Finding {
     pub fn needs_writes_in_flight(&self) -> bool {
         is_in_flight(&self.harms)
     }
+
+    /// Whether it takes a cut link of a client, and loses nothing. No design of the servers prevents that.
+    #[must_use]
+    pub fn only_blocks_a_client(&self) -> bool {
+        let is_client_link = |fault: &Fault| {
+            matches!(
+                fault,
+                Fault::LinkCut { first: NodeId::Client(_), .. } | Fault::LinkCut { second: NodeId::Client(_), .. }
+            )
+        };
+        self.faults.iter().any(is_client_link) && self.harms.iter().all(|done| done.harm != Harm::LosesData)
+    }
 }
 
 fn is_in_flight(harms: &[HarmDone]) -> bool {
@@ -153,8 +165,12 @@ impl AuditFindings {
     pub fn summary(&self) -> String {
         let worst_of = |faults: usize| {
             let findings = self.findings.iter().filter(|finding| finding.faults.len() == faults);
+            let findings = findings.filter(|finding| !finding.only_blocks_a_client());
             findings.flat_map(|finding| &finding.harms).map(|done| done.harm).min()
         };
+        let blocks_client = self.findings.iter().any(|one| one.faults.len() == 1 && one.only_blocks_a_client());
+        let client =
+            if blocks_client && worst_of(1).is_none() { " A cut link of a client blocks that client." } else { "" };
         let already = match self.already.iter().map(|done| done.harm).min() {
             Some(Harm::LosesData) => "Acknowledged data is lost even without a further fault. ",
             Some(_) => "Requests fail even without a further fault. ",
@@ -172,9 +188,12 @@ impl AuditFindings {
             (None, None) if !self.is_complete || !self.unsettled.is_empty() => {
                 "The audit stopped before it had an answer."
             }
+            (None, None) if self.findings.iter().any(Finding::only_blocks_a_client) => {
+                "The audit found no single point of failure in the cluster itself."
+            }
             (None, None) => "The audit found no single point of failure.",
         };
-        format!("{already}{found}").trim_end().to_owned()
+        format!("{already}{found}{client}").trim_end().to_owned()
     }
 }
 

@@ -2,9 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::Describe as _;
 use replicarium_engine::sim::{GroupId, ServerId, Span, Time};
+use replicarium_engine::world::World;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Event, EventKind, Importance};
 
@@ -115,7 +117,8 @@ impl Timeline {
         occurrences.get(usize::try_from(happening.occurrence).unwrap_or(usize::MAX)).copied()
     }
 
-    /// The total time without a primary up to `until`, over all groups in use. Overlaps count once.
+    /// The total time without a primary up to `until`, over all groups in use. Overlaps count once. A group whose
+    /// files are all destroyed has nothing left to serve, and is left out.
     pub fn without_primary(&self, session: &Session, until: Span) -> Span {
         let mut total = 0;
         let mut covered = 0;
@@ -123,6 +126,7 @@ impl Timeline {
             .vacancies
             .iter()
             .filter(|vacancy| vacancy.from <= until && !session.world.is_unused(vacancy.group))
+            .filter(|vacancy| vacancy.until.is_some() || !is_destroyed(&session.world, vacancy.group))
             .map(|vacancy| (vacancy.from.as_micros(), vacancy.until.unwrap_or(until).min(until).as_micros()))
             .collect();
         stretches.sort_unstable();
@@ -300,4 +304,10 @@ impl Timelines {
             one.since(two).max(two.since(one)) < RESOLUTION
         })
     }
+}
+
+fn is_destroyed(world: &World, group: GroupId) -> bool {
+    let mut files = world.files().filter(|file| world.group_of(*file) == Some(group)).peekable();
+    let has_no_copy = |file| world.ledger_row(file).copies.iter().all(|(_, health)| *health == CopyHealth::Missing);
+    files.peek().is_some() && files.all(|file| world.lost_write(file).is_some() && has_no_copy(file))
 }

@@ -164,10 +164,18 @@ impl Design {
         changed: &Session,
         observed: Option<&str>,
     ) -> String {
+        let cost = self.in_own_words(&cost_sentence(changes, observed), changed);
+        format!("{} {cost}", self.instruction(changes, changed))
+    }
+
+    /// The first sentence of the advice.
+    pub(crate) fn instruction(&self, changes: &[RemedyChange], changed: &Session) -> String {
+        self.in_own_words(&instruction(changes, &self.scenario), changed)
+    }
+
+    fn in_own_words(&self, text: &str, changed: &Session) -> String {
         let protocol = changed.world.group_named(&self.file).map(|group| changed.world.description(group));
-        let leader = protocol.and_then(Description::roles).unwrap_or(Roles::PRIMARY).leader;
-        let advice = format!("{} {}", instruction(changes, &self.scenario), cost_sentence(changes, observed));
-        advice.replace(Roles::PRIMARY.leader, leader)
+        text.replace(Roles::PRIMARY.leader, protocol.and_then(Description::roles).unwrap_or(Roles::PRIMARY).leader)
     }
 }
 

@@ -16,6 +16,7 @@ mod copies;
 mod defaults;
 mod offers;
 pub(super) mod policy;
+mod running;
 mod setting;
 mod system;
 
@@ -25,6 +26,7 @@ pub(super) use self::candidates::{Design, helpful, with_one_more_server};
 pub use self::change::RemedyChange;
 pub(super) use self::copies::FileCopies;
 pub use self::offers::SettingValue;
+pub(super) use self::running::RunningCluster;
 use super::Progress;
 
 /// How a candidate did in its test.

@@ -44,6 +44,12 @@ pub struct Counterexample {
     pub steps: Vec<CounterexampleStep>,
     /// The run as a scenario, with these steps as its story.
     pub scenario: Arc<Scenario>,
+    /// The sentence, for a reader whose own run is unharmed.
+    #[doc(hidden)]
+    pub forecast: String,
+    /// How the failure came about, without what a restore would then do.
+    #[doc(hidden)]
+    pub cause: String,
 }
 
 impl Counterexample {
@@ -56,7 +62,7 @@ impl Counterexample {
         let violation = session.violations().get(origin.session.violations().len());
         let violation = if failure.goal == SearchGoal::Invariant { violation } else { None };
         let invariant = violation.map(|violation| violation.invariant);
-        let (mut why, explained) = match violation {
+        let (cause, explained) = match violation {
             Some(violation) => {
                 let fact = session.named(violation.sentence.trim_end_matches('.').to_owned());
                 (
@@ -69,12 +75,18 @@ impl Counterexample {
             }
             None => explain(session, target, failure),
         };
-        if failure.goal == SearchGoal::LostWrite
-            && let Some(outcome) = restore(session, &target.name)
-        {
-            why = format!("{why} Afterwards, {outcome}.");
-        }
-        let sentence = headline(origin, target, failure.goal, invariant, trial.faults);
+        let is_loss = failure.goal == SearchGoal::LostWrite;
+        let restored = is_loss.then(|| restore(session, &target.name)).flatten();
+        let why = restored.map_or_else(|| cause.clone(), |outcome| format!("{cause} Afterwards, {outcome}."));
+        let file = shortened(&target.name);
+        let outcome = match invariant {
+            Some(invariant) => format!("the invariant {invariant} is violated"),
+            None => failure.goal.sought().outcome.replace("{file}", &file),
+        };
+        let say = |outcome: &str| headline(origin, failure.goal, outcome, trial.faults);
+        let sentence = say(&outcome);
+        let forecast =
+            if is_loss { say(&format!("an acknowledged write to {file} would be lost")) } else { say(&outcome) };
         let steps = story::steps(session, origin.first_event, target, &explained);
         let is_coordinated = steps.iter().any(|step| step.is_coordinated);
         let show = if is_coordinated && session.scenario().presentation().show.is_empty() {
@@ -93,7 +105,20 @@ impl Counterexample {
         let goal = failure.goal;
         let file = target.name.clone();
         let faults = trial.faults;
-        Ok(Some(Self { goal, invariant, file, schedule, faults, is_minimal, sentence, why, steps, scenario }))
+        Ok(Some(Self {
+            goal,
+            invariant,
+            file,
+            schedule,
+            faults,
+            is_minimal,
+            sentence,
+            why,
+            steps,
+            scenario,
+            forecast,
+            cause,
+        }))
     }
 
     /// Adds the remedy, if one was found, as the last step of its scenario.
@@ -129,16 +154,12 @@ fn restore(session: &Session, file: &str) -> Option<String> {
     restored(&trial, file)
 }
 
-fn headline(origin: &Origin, target: &Target, goal: SearchGoal, invariant: Option<Invariant>, faults: usize) -> String {
+fn headline(origin: &Origin, goal: SearchGoal, outcome: &str, faults: usize) -> String {
     let earlier = origin.session.command_history();
     let has_earlier = earlier.iter().any(|timed| timed.command.is_fault() && is_counted(&timed.command));
     let noun = if has_earlier { "further fault" } else { "fault" };
     let cause =
         if faults == 0 { format!("Without any {noun}") } else { format!("With {}", counted(faults as u64, noun)) };
-    let outcome = match invariant {
-        Some(invariant) => format!("the invariant {invariant} is violated"),
-        None => goal.sought().outcome.replace("{file}", &shortened(&target.name)),
-    };
     let is_lasting = goal == SearchGoal::Outage && (faults > 0 || has_earlier);
     format!("{cause}, {outcome}{}.", if is_lasting { " after all faults have ended" } else { "" })
 }

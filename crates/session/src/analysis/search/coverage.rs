@@ -142,7 +142,7 @@ impl Coverage {
             let singles = part(self.singles, self.singles_total);
             parts.push(format!("{singles} with one fault during two requests"));
         }
-        if self.pairs_total > 0 && self.singles == self.singles_total {
+        if self.pairs > 0 || (self.pairs_total > 0 && self.singles == self.singles_total) {
             parts.push(format!("{} with two faults", part(self.pairs, self.pairs_total)));
         }
         if self.cases > 0 {

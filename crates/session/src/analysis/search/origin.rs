@@ -51,6 +51,7 @@ pub(super) struct Origin {
     pub lost_disks: usize,
     pub runs_experiments: bool,
     pub runs_loads: bool,
+    pub limits_singles: bool,
     /// The user's own code reports no elections or acks, for which the other schedules wait.
     pub has_only_loads: bool,
     pub apart: Option<Span>,
@@ -157,6 +158,7 @@ impl Origin {
             lost_disks: settings.lost_disks,
             runs_experiments: settings.runs_experiments,
             runs_loads: settings.runs_loads,
+            limits_singles: settings.limits_singles,
             has_only_loads: targets.iter().all(|target| world.description(target.group).has(Property::Opaque)),
             apart: settings.apart,
             counts_lag_once: false,

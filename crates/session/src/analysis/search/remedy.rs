@@ -5,8 +5,10 @@
 //!
 //! Speculative changes are candidates only if one fault was enough. If the failure took several, all schedules with one
 //! fault are tried in addition. The lag of all replicas counts as one fault, so that a server which only adds a link to
-//! cut is no remedy. The front page confirms a remedy for the loss of the fewest disks only briefly, because its next
+//! cut is no remedy. A story confirms a remedy for the loss of the fewest disks only briefly, because its next
 //! round searches in full.
+//!
+//! A change is either part of the design from the start of the run, or is made by commands in the running cluster.
 //!
 //! The trials that run in addition to the schedules are repeated too, and the report counts them.
 
@@ -15,20 +17,24 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{EventId, Span};
-use replicarium_engine::world::Placement;
+use replicarium_engine::text::listed;
+use replicarium_engine::world::{Command, Placement};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
 use super::coverage::Coverage;
 use super::explorer::{Explored, Explorer, Shard};
 use super::origin::Origin;
 use super::schedule::{Decision, Schedule, ScheduleEnd};
+use super::script;
 use super::settings::SearchSettings;
 use super::shrink::Shrinker;
 use super::space::Counts;
 use super::trial::ScheduleRun;
 use crate::analysis::Progress;
 use crate::analysis::adjustable::wanted_copies;
-use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful, with_one_more_server};
+use crate::analysis::remedy::{
+    Design, FileCopies, RemedyChange, RunningCluster, Selection, Verdict, helpful, with_one_more_server,
+};
 use crate::session::{Opening, Session};
 
 /// The fewest and the most schedules that confirm a change, unless the search itself had fewer.
@@ -52,10 +58,26 @@ pub struct SearchRemedy {
     pub advice: String,
     /// What the search tried with the change.
     pub coverage: Coverage,
+    instruction: String,
+    commands: Vec<Command>,
     design: Design,
 }
 
 impl SearchRemedy {
+    /// What to change, without the cost. For a running cluster it is a clause, and otherwise a sentence.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn instruction(&self) -> &str {
+        &self.instruction
+    }
+
+    /// The commands that make the changes in a [running cluster](RemedySearch::in_running_cluster).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn commands(&self) -> &[Command] {
+        &self.commands
+    }
+
     /// The overrides that make the changes in a run whose commands go through [`Self::translate`]. None if none do.
     #[doc(hidden)]
     #[must_use]
@@ -81,14 +103,21 @@ enum RemedyStage {
     Exploring(Box<Explorer>),
 }
 
+/// The failure that a change has to prevent.
+enum Cause {
+    /// The failing schedule before it was shrunk. The change is made from the start of the run.
+    Schedule(Schedule),
+    /// The change is made now.
+    Attack(Box<RunningCluster>),
+}
+
 /// A search for a remedy for a [`Counterexample`](super::Counterexample). It can be dropped at any time.
 pub struct RemedySearch {
     /// The run up to the origin.
     design: Design,
     until: Span,
     settings: SearchSettings,
-    /// The failing schedule before it was shrunk.
-    failed: Schedule,
+    cause: Cause,
     /// The number of faults after it was shrunk.
     needed_faults: usize,
     /// A change that withstands only that many faults only helps.
@@ -142,13 +171,40 @@ impl RemedySearch {
         Some(Self {
             design: Design { scenario: past, file: file.clone() },
             until: origin.session.now().since(origin.session.start()),
-            failed: Schedule { target: 0, ..shrinker.original.clone() },
+            cause: Cause::Schedule(Schedule { target: 0, ..shrinker.original.clone() }),
             needed_faults: found.faults,
             settings,
             selection,
             has_fewer_faults: false,
             postponed: Vec::new(),
             is_at_bound: explorer.is_opening,
+            stage: RemedyStage::Next,
+        })
+    }
+
+    /// Looks for commands after which this cluster survives an attack that loses writes of these files, and a search
+    /// with these settings too. The files must still take writes while a server is down. None without a file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_running_cluster(
+        session: &Session,
+        attack: Vec<TimedCommand>,
+        files: Vec<String>,
+        settings: SearchSettings,
+        servers_limit: usize,
+    ) -> Option<Self> {
+        let file = files.first()?.clone();
+        let cluster = RunningCluster { session: session.clone(), attack, files, servers_limit };
+        Some(Self {
+            design: Design { scenario: Arc::clone(session.scenario()), file: file.clone() },
+            until: session.now().since(session.start()),
+            needed_faults: settings.faults,
+            settings: SearchSettings { file: Some(file), ..settings },
+            selection: Selection::new(cluster.candidates()),
+            cause: Cause::Attack(Box::new(cluster)),
+            has_fewer_faults: false,
+            postponed: Vec::new(),
+            is_at_bound: false,
             stage: RemedyStage::Next,
         })
     }
@@ -239,8 +295,7 @@ impl RemedySearch {
                 if self.has_fewer_faults && self.selection.fallback.is_some() {
                     return Some(ControlFlow::Break(Verdict::Fails));
                 }
-                let changed = Arc::new(self.design.changed(changes));
-                RemedyStage::Opening(Box::new(Opening::like_until(&changed, changed.seed, Vec::new(), self.until)))
+                RemedyStage::Opening(Box::new(self.opening(changes)?))
             }
             RemedyStage::Opening(mut opening) => match opening.go_on(|| false).ok()? {
                 Some(opened) => self.begin(opened.session)?,
@@ -251,30 +306,18 @@ impl RemedySearch {
                     RemedyStage::Repeating(explorer, trial, has_served)
                 } else if trial.failure.is_some() || !has_served && !trial.has_served(&explorer.origin) {
                     self.after_failure(&trial)?
-                } else if has_served {
-                    RemedyStage::Exploring(explorer)
-                } else {
-                    let trial = Box::new(ScheduleRun::new(&explorer.origin, self.failed.clone(), None));
+                } else if let (Cause::Schedule(failed), false) = (&self.cause, has_served) {
+                    let trial = Box::new(ScheduleRun::new(&explorer.origin, failed.clone(), None));
                     RemedyStage::Repeating(explorer, trial, true)
+                } else {
+                    RemedyStage::Exploring(explorer)
                 }
             }
             RemedyStage::Exploring(mut explorer) => match explorer.step() {
                 Explored::Open => RemedyStage::Exploring(explorer),
                 Explored::Failed(trial) => self.after_failure(&trial)?,
                 Explored::Exhausted => {
-                    let session = &explorer.origin.session;
-                    let is_planned = self.design.changed(changes).plan == self.design.scenario.plan;
-                    let limit = if self.has_fewer_faults { ONLY_HELPS } else { "" };
-                    let remedy = SearchRemedy {
-                        changes: changes.to_vec(),
-                        design: self.design.clone(),
-                        settings: if is_planned { self.design.overrides(changes) } else { Vec::new() },
-                        advice: session.named(self.design.advice(changes, session)) + limit,
-                        coverage: Coverage {
-                            faults: explorer.most_faults,
-                            ..Coverage::of(&explorer, explorer.schedules)
-                        },
-                    };
+                    let remedy = self.confirmed(changes, &explorer)?;
                     return Some(ControlFlow::Break(if self.has_fewer_faults {
                         Verdict::Helps(remedy)
                     } else {
@@ -283,6 +326,39 @@ impl RemedySearch {
                 }
             },
         }))
+    }
+
+    /// The run with the changes, up to the moment from which it is searched.
+    fn opening(&self, changes: &[RemedyChange]) -> Option<Opening> {
+        let Cause::Attack(cluster) = &self.cause else {
+            let changed = Arc::new(self.design.changed(changes));
+            return Some(Opening::like_until(&changed, changed.seed, Vec::new(), self.until));
+        };
+        let survivor = cluster.survivor(changes)?;
+        let until = survivor.now().since(survivor.start());
+        Some(Opening::like_until(&script::of_past(&survivor).ok()?, survivor.seed(), Vec::new(), until))
+    }
+
+    fn confirmed(&self, changes: &[RemedyChange], explorer: &Explorer) -> Option<SearchRemedy> {
+        let session = &explorer.origin.session;
+        let limit = if self.has_fewer_faults { ONLY_HELPS } else { "" };
+        let mut remedy = SearchRemedy {
+            changes: changes.to_vec(),
+            design: self.design.clone(),
+            settings: Vec::new(),
+            advice: session.named(self.design.advice(changes, session)) + limit,
+            instruction: session.named(self.design.instruction(changes, session)),
+            commands: Vec::new(),
+            coverage: Coverage { faults: explorer.most_faults, ..Coverage::of(explorer, explorer.schedules) },
+        };
+        if let Cause::Attack(cluster) = &self.cause {
+            let reconfiguration = cluster.reconfiguration(changes)?;
+            remedy.instruction = listed(&reconfiguration.clauses);
+            remedy.commands = reconfiguration.commands;
+        } else if self.design.changed(changes).plan == self.design.scenario.plan {
+            remedy.settings = self.design.overrides(changes);
+        }
+        Some(remedy)
     }
 
     /// A change that doesn't withstand all the faults may still withstand as many as the failure took.
@@ -306,7 +382,7 @@ impl RemedySearch {
         let mut explorer = Explorer::new(origin, self.settings.schedules, self.settings.seed, Shard::WHOLE);
         // Schedules with one fault come first. They must not use up the budget if the failure took more.
         let Counts { faultless, singles, .. } = explorer.space.before(u64::MAX);
-        if self.needed_faults > 1 {
+        if self.needed_faults > 1 && matches!(self.cause, Cause::Schedule(_)) {
             let schedules = self.settings.schedules + faultless + singles;
             explorer = Explorer::new(explorer.origin, schedules, self.settings.seed, Shard::WHOLE);
         }

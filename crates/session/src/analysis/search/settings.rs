@@ -176,6 +176,9 @@ pub struct SearchSettings {
     /// Whether the last tenth of the schedules are loads, which have overlapping requests and faults on single messages.
     /// By default they are, and criteria leave this off too. A protocol in JavaScript always gets only loads.
     pub runs_loads: bool,
+    /// Whether single faults get at most half of the schedules, so that a short search combines faults too. By default
+    /// they are all tried first.
+    pub limits_singles: bool,
     /// If set, faults come one at a time, and each at least this long after the last has ended.
     pub apart: Option<Span>,
 }
@@ -212,6 +215,7 @@ impl Default for SearchSettings {
             file: None,
             runs_experiments: true,
             runs_loads: true,
+            limits_singles: false,
             apart: None,
         }
     }

@@ -71,7 +71,8 @@ pub(super) struct Space {
     /// How many schedules of each kind exist.
     pub singles: u64,
     pub pairs: u64,
-    /// How many pairs are tried.
+    /// How many of each are tried, if the schedules suffice.
+    singles_tried: u64,
     pairs_tried: u64,
     has_room_for_singles: bool,
     /// The number of the first load.
@@ -101,27 +102,40 @@ impl Space {
         };
         let targets: Vec<Singles> =
             if origin.has_only_loads { Vec::new() } else { origin.targets.iter().enumerate().map(of_target).collect() };
-        let singles = targets.iter().map(Singles::count).sum();
+        let singles: u64 = targets.iter().map(Singles::count).sum();
         let pairs = if origin.faults > 1 { targets.iter().map(Singles::pairs).sum() } else { 0 };
-        let has_room_for_singles = singles + targets.len() as u64 <= schedules;
+        let singles_tried = if origin.limits_singles { singles.min(schedules / 2) } else { singles };
+        let has_room_for_singles = singles_tried == singles && singles + targets.len() as u64 <= schedules;
         let pairs_tried = pairs.min(schedules / PAIRS_SHARE);
         let loads = match (origin.has_only_loads, origin.runs_loads) {
             (true, _) => schedules,
             (false, true) => schedules / LOADS_SHARE,
             (false, false) => 0,
         };
-        let first_load = (schedules - loads).max(targets.len() as u64 + singles + pairs_tried);
+        let first_load = (schedules - loads).max(targets.len() as u64 + singles_tried + pairs_tried);
         let cases = if first_load < schedules { small::cases(origin) } else { Vec::new() };
         let cases_tried = (cases.len() as u64).min(schedules.saturating_sub(first_load) / 2);
         let races = Races::new(origin);
-        Self { targets, singles, pairs, pairs_tried, has_room_for_singles, first_load, cases, cases_tried, races, seed }
+        Self {
+            targets,
+            singles,
+            pairs,
+            singles_tried,
+            pairs_tried,
+            has_room_for_singles,
+            first_load,
+            cases,
+            cases_tried,
+            races,
+            seed,
+        }
     }
 
     pub(super) fn before(&self, number: u64) -> Counts {
         let loads = number.saturating_sub(self.first_load);
         let number = number.min(self.first_load);
         let faultless = number.min(self.targets.len() as u64);
-        let singles = (number - faultless).min(self.singles);
+        let singles = (number - faultless).min(self.singles_tried);
         let pairs = (number - faultless - singles).min(self.pairs_tried);
         let cases = loads.min(self.cases_tried);
         Counts { faultless, singles, pairs, walks: number - faultless - singles - pairs, cases, loads: loads - cases }

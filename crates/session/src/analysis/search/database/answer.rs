@@ -33,6 +33,8 @@ pub struct DatabaseAnswer {
     pub assumptions: Vec<String>,
     /// Whether some input was not read, so that the real system may lose more.
     pub has_unread_input: bool,
+    /// What is wrong with the server now, if its status shows that. It is then the headline.
+    pub present_fault: Option<String>,
     /// False if no write succeeds even without a fault. Then there are no rows.
     pub is_writable: bool,
     /// The rows that have been searched.
@@ -161,6 +163,7 @@ impl DatabaseAnswer {
             sentence: String::new(),
             assumptions: Vec::new(),
             has_unread_input: false,
+            present_fault: None,
             is_writable: true,
             rows: Vec::new(),
             warnings,
@@ -229,10 +232,12 @@ impl DatabaseAnswer {
             let verb = if row.loss == DataLoss::Everything { "is" } else { "can be" };
             format!("{}{comma} {verb} lost if {}.", row.loss_text, row.failure.clause(preset))
         };
-        let mut sentences = Vec::from_iter(
-            self.has_unread_input
-                .then(|| "Some input was not read or not simulated, so any failure may lose more.".to_owned()),
-        );
+        let mut sentences = Vec::from_iter(self.present_fault.clone());
+        if self.present_fault.is_some() {
+            sentences.push("The rest is about the repaired cluster, so any failure may lose more now.".to_owned());
+        } else if self.has_unread_input {
+            sentences.push("Some input was not read or not simulated, so any failure may lose more.".to_owned());
+        }
         sentences.extend(self.notable_rows(preset).into_iter().map(describe));
         if !self.has_unread_input && losing().all(|row| row.failure.needs_backup()) {
             let others = counted((self.rows.len() - losing().count()) as u64, "failure");

@@ -14,7 +14,7 @@ mod story;
 use std::mem::discriminant;
 use std::rc::Rc;
 
-use replicarium_systems::Configuration;
+use replicarium_systems::{Configuration, Reading};
 
 pub use self::answer::{DatabaseAnswer, DatabaseRow};
 pub use self::deployment::DatabaseError;
@@ -72,6 +72,17 @@ impl DatabaseSearch {
     pub fn with_unread_input(mut self, has_unread_input: bool) -> Self {
         self.answer.has_unread_input = has_unread_input;
         self
+    }
+
+    /// Starts a search for what was read, with its assumptions, its gaps and the server's present fault.
+    ///
+    /// # Errors
+    /// As [`Self::new`].
+    pub fn of_reading(reading: &Reading) -> Result<Self, DatabaseError> {
+        let search = Self::new(&reading.configuration)?.with_assumptions(reading.assumptions());
+        let mut search = search.with_unread_input(reading.may_hide_a_loss());
+        search.answer.present_fault.clone_from(&reading.present_fault);
+        Ok(search)
     }
 
     /// Sets whether it looks for remedies, which takes most of the time. It does by default.
