@@ -122,9 +122,9 @@ async function load() {
   }
 }
 
+addEventListener("replicarium-work-stored", requestPersistence);
 if (isLab) {
   front.remove();
-  addEventListener("replicarium-work-stored", requestPersistence);
   // The lab's own views place the focus themselves.
   keepFocus(document, ".on-lesson, .on-map");
   allowTranslation(/** @type {HTMLElement} */ (document.querySelector("#app")));

@@ -4,6 +4,9 @@ use replicarium_stage::words::shortened;
 
 use crate::act::spacetime::View;
 
+/// How the address of a comparison begins.
+pub(crate) const COMPARISON: &str = "/compare/";
+
 /// Whether a fragment asks for the lab itself.
 pub(crate) fn is_lab(fragment: &str) -> bool {
     matches!(fragment.trim_matches('/'), "" | "lab")

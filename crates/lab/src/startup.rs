@@ -139,7 +139,7 @@ impl Startup {
     /// Starts opening the link in the URL, or the opening scenario if there is none.
     fn open_default(&mut self) {
         let fragment = dom::fragment();
-        if route::is_lab(&fragment) || addressed(&fragment).is_some() {
+        if route::is_lab(&fragment) || addressed(&fragment).is_some() || fragment.starts_with(route::COMPARISON) {
             return self.open_scenario(None);
         }
         if let Some(error_message) = route::unknown(&fragment) {

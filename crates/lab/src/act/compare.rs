@@ -17,6 +17,8 @@ pub(crate) enum Pick {
     Setting(String),
     /// A built-in scenario, by its slug.
     Scenario(String),
+    /// A run from the address of a comparison.
+    Link(String),
 }
 
 /// A message to the comparison.

@@ -39,6 +39,8 @@ pub(crate) enum SavedRunsAct {
     /// Reports an unreadable run, and whether the browser still stores it.
     Unreadable(UnreadableRun, bool),
     Fresh,
+    /// Saves the present runs, and begins a new entry with this one.
+    Begin(Box<replicarium_session::Session>),
     /// Schedules a save, replacing any pending one.
     Schedule,
     /// Saves the current runs, and replaces them with these.

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use replicarium_engine::sim::Time;
-use replicarium_session::Session;
 use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Finding, Harm, Progress, WritesInFlight};
+use replicarium_session::{RunInput, Session};
 use yew::prelude::*;
 
 use crate::act::{Act, AnalysisAct};
@@ -14,6 +14,7 @@ use crate::names;
 /// A running or finished audit.
 pub(crate) struct AuditRun {
     audit: Audit,
+    input: RunInput,
     pub(crate) shown: Shown,
 }
 
@@ -24,6 +25,8 @@ pub(crate) struct Shown {
     from: Time,
     /// The visible clock's 0.
     start: Time,
+    /// Whether the run has changed since.
+    pub(crate) is_outdated: bool,
     progress: Progress,
     /// The findings, or `None` while the audit runs.
     report: Option<Rc<AuditFindings>>,
@@ -37,11 +40,16 @@ impl AuditRun {
         let shown = Shown {
             from: session.now(),
             start: session.start(),
+            is_outdated: false,
             progress: audit.progress(),
             report: None,
             replays: Rc::default(),
         };
-        Self { audit, shown }
+        Self { audit, input: session.input(), shown }
+    }
+
+    pub(crate) fn shown_in(&self, session: &Session) -> Shown {
+        Shown { is_outdated: session.input() != self.input, ..self.shown.clone() }
     }
 
     /// Tries cases for one time slice. Returns whether there are more to try.
@@ -101,13 +109,28 @@ impl Component for AuditPane {
                     { "The audit starts from the current moment and tries single failures, then pairs of failures, also with writes in flight. It works on copies of the cluster, so your run is not affected." }
                 </p>
                 <button key="go" class={(!running).then_some("primary")} data-testid="audit" {onclick}>{ label }</button>
-                <p key="search-note" class="pane-note">{ "The search tries longer sequences of faults and requests." }</p>
-                <button key="search" data-testid="search" onclick={act.reform(|_| Act::Analysis(AnalysisAct::Search))}>{ "Try to break it" }</button>
                 if let Some(shown) = shown {
                     <div key="shown">{ result(shown, act) }</div>
                 }
+                if shown.as_ref().is_none_or(|shown| shown.report.is_none()) { <div key="search">{ search(act) }</div> }
             </div>
         })
+    }
+}
+
+/// The lab's one way to ask, which is in sight while the details are folded.
+pub(crate) fn button(act: &Callback<Act>) -> Html {
+    let onclick = act.reform(|_| Act::Analysis(AnalysisAct::Audit));
+    html! { <button key="audit" class="view-chip" data-testid="what-breaks" {onclick}>{ "What would break it?" }</button> }
+}
+
+fn search(act: &Callback<Act>) -> Html {
+    html! {
+        <>
+            <h2>{ "Fixes" }</h2>
+            <p class="pane-note">{ "The search tries longer sequences of faults and requests, and tests a fix for what it finds." }</p>
+            <button data-testid="search" onclick={act.reform(|_| Act::Analysis(AnalysisAct::Search))}>{ "Find a tested fix" }</button>
+        </>
     }
 }
 
@@ -121,18 +144,27 @@ fn result(shown: &Shown, act: &Callback<Act>) -> Html {
             </label>
         };
     };
+    let (of_clients, of_cluster): (Vec<&Finding>, Vec<&Finding>) =
+        report.findings.iter().partition(|finding| finding.only_blocks_a_client());
     let (singles, pairs): (Vec<&Finding>, Vec<&Finding>) =
-        report.findings.iter().partition(|finding| finding.faults.len() == 1);
+        of_cluster.into_iter().partition(|finding| finding.faults.len() == 1);
+    let from = labels::clock(shown.from, shown.start);
     let tried = format!(
-        "Starting at {}, the audit tried {} single failures and {} pairs{}. Stale reads and edits were not examined.",
-        labels::clock(shown.from, shown.start),
+        "Starting at {from}, the audit tried {} single failures and {} pairs{}. Stale reads and edits were not examined.",
         report.singles_tried,
         report.pairs_tried,
         if report.is_complete { "" } else { " before it was stopped" }
     );
     html! {
         <div data-testid="audit-report" data-singles={singles.len().to_string()} data-pairs={pairs.len().to_string()}>
-            <p data-testid="audit-summary"><strong>{ report.summary() }</strong></p>
+            if shown.is_outdated {
+                <p class="alarm" role="status" data-testid="audit-outdated">
+                    { format!("Outdated: the run has changed since this audit at {from}. Try every failure again.") }
+                </p>
+                <p data-testid="audit-summary"><s>{ report.summary() }</s></p>
+            } else {
+                <p data-testid="audit-summary"><strong>{ report.summary() }</strong></p>
+            }
             if !report.already.is_empty() {
                 <h2>{ "Already damaged" }</h2>
                 <ul class="findings">
@@ -142,8 +174,12 @@ fn result(shown: &Shown, act: &Callback<Act>) -> Html {
             if !singles.is_empty() {
                 { list("Single points of failure", &singles, shown, act) }
             }
+            { search(act) }
             if !pairs.is_empty() {
                 { list("Pairs of failures", &pairs, shown, act) }
+            }
+            if !of_clients.is_empty() {
+                { list("With a client's own link cut", &of_clients, shown, act) }
             }
             if !report.survived.is_empty() && report.already.is_empty() {
                 <p class="pane-note">{ format!("{} single failures lost no write and blocked no client.", report.survived.len()) }</p>

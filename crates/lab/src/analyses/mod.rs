@@ -13,7 +13,7 @@ use self::audit::AuditRun;
 use self::why::Question;
 use crate::act::{Act, AnalysisAct, BranchAct, Dialog, HistorySource, PlaybackAct};
 use crate::browser::slice;
-use crate::effect::Effects;
+use crate::effect::{Effect, Effects};
 use crate::labels::Shared;
 
 #[derive(Default)]
@@ -34,6 +34,7 @@ impl Analyses {
         match act {
             AnalysisAct::Audit => {
                 out.pause();
+                out.push(Effect::ShowAudit);
                 self.audit = Some(AuditRun::new(session));
                 out.later(Act::Analysis(AnalysisAct::AuditSlice));
             }
@@ -113,8 +114,8 @@ impl Analyses {
         self.why.as_ref().is_some_and(|question| question.paused_playback)
     }
 
-    pub(crate) fn audit_report(&self) -> Option<audit::Shown> {
-        self.audit.as_ref().map(|audit| audit.shown.clone())
+    pub(crate) fn audit_report(&self, session: &Session) -> Option<audit::Shown> {
+        self.audit.as_ref().map(|audit| audit.shown_in(session))
     }
 
     pub(crate) fn view_why(&self, act: &Callback<Act>) -> Html {

@@ -8,7 +8,6 @@ pub(crate) mod files;
 pub(crate) mod folder;
 pub(crate) mod history;
 pub(crate) mod memory;
-pub(crate) mod persistence;
 pub(crate) mod saved_runs;
 pub(crate) mod shortcuts;
 pub(crate) mod slice;

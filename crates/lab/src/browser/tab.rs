@@ -75,9 +75,11 @@ fn kept(key: &str) -> Option<String> {
     continues(fragment, &dom::fragment()).then(|| text.to_owned())
 }
 
-/// Whether the run that was saved under one fragment belongs to another. It waits while the course or the editor is open.
+/// Whether the run that was saved under one fragment belongs to another. It waits while the course, the editor or a
+/// comparison is open.
 fn continues(saved: &str, current: &str) -> bool {
-    let is_beside = |fragment: &str| ["/course", "/editor"].iter().any(|place| fragment.starts_with(place));
+    let is_beside =
+        |fragment: &str| ["/course", "/editor", "/compare/"].iter().any(|place| fragment.starts_with(place));
     saved == current || is_beside(current) || (is_beside(saved) && current.is_empty())
 }
 

@@ -54,11 +54,15 @@ impl Component for Choose {
         let Props { pick, scenario, .. } = ctx.props();
         let line = match pick {
             Pick::Setting(line) => line.clone(),
-            Pick::Here | Pick::Branch(_) | Pick::Variation(_) | Pick::Scenario(_) => another_setting(scenario),
+            Pick::Here | Pick::Branch(_) | Pick::Variation(_) | Pick::Scenario(_) | Pick::Link(_) => {
+                another_setting(scenario)
+            }
         };
         let scenario = match pick {
             Pick::Scenario(slug) => slug.clone(),
-            Pick::Here | Pick::Branch(_) | Pick::Variation(_) | Pick::Setting(_) => scenario.slug().to_owned(),
+            Pick::Here | Pick::Branch(_) | Pick::Variation(_) | Pick::Setting(_) | Pick::Link(_) => {
+                scenario.slug().to_owned()
+            }
         };
         Self { line, scenario, error: None, field: NodeRef::default() }
     }

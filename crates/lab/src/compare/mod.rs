@@ -1,6 +1,7 @@
 //! The comparison mode, which shows two runs side by side.
 
-pub(crate) mod bar;
+pub(crate) mod address;
+mod bar;
 pub(crate) mod choose;
 pub(crate) mod clock;
 pub(crate) mod list;

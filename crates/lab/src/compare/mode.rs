@@ -3,13 +3,18 @@
 use replicarium_engine::sim::Span;
 use replicarium_session::analysis::Side;
 use replicarium_session::{BranchId, Branches};
+use replicarium_stage::export::show_to_copy;
+
+use replicarium_player::view::share::Page;
 
 use super::Move;
+use super::address::Address;
 use super::state::ComparisonState;
 use crate::act::spacetime::SpaceTimeAct;
 use crate::act::{Act, BranchAct, Dialog, ImportAct, PlaybackAct, RestartAct, Routing, SavedRunsAct};
-use crate::browser::{dom, slice};
+use crate::browser::{dom, history, slice};
 use crate::effect::{Effect, Effects};
+use crate::route;
 use crate::time::speed::SPEEDS;
 
 #[derive(Default)]
@@ -17,11 +22,30 @@ pub(crate) struct ComparisonMode {
     state: Option<ComparisonState>,
     /// A selector for the element that had the focus before the comparison.
     previous_focus: Option<String>,
+    /// The fragment of the page's address before the comparison, and the one that stands for the comparison.
+    previous_fragment: String,
+    own_fragment: Option<String>,
 }
 
 impl ComparisonMode {
     pub(crate) fn current(&self) -> Option<&ComparisonState> {
         self.state.as_ref()
+    }
+
+    /// Opens the comparison in an address. Returns whether the fragment is meant as one.
+    pub(crate) fn visit(&mut self, fragment: &str, branches: &Branches, out: &mut Effects) -> bool {
+        if !fragment.starts_with(route::COMPARISON) {
+            return false;
+        }
+        let Some(address) = Address::read(fragment) else {
+            out.error("The address of this comparison is incomplete. Copy all of it again.");
+            return true;
+        };
+        self.open(None, branches, out);
+        self.state = self.state.take().map(|state| state.with_address(address));
+        self.previous_fragment.clear();
+        self.own_fragment = Some(fragment.to_owned());
+        true
     }
 
     /// An open comparison takes over playback, and refuses changes to the runs.
@@ -36,6 +60,12 @@ impl ComparisonMode {
             }
             Act::Playback(act) => return control_playback(state, *act, out),
             Act::Measure => state.measure(),
+            Act::Share(Page::Share) => match state.address() {
+                Some(address) => {
+                    show_to_copy("comparison-link.txt", &format!("{}#{}", dom::page_address(), address.fragment()));
+                }
+                None => out.info("The comparison can be shared once it is ready."),
+            },
             // Escape, outside of a dialog.
             Act::Select(None) => self.close(out),
             Act::CloseDialog if !has_dialog => {
@@ -76,7 +106,7 @@ impl ComparisonMode {
         Routing::HANDLED
     }
 
-    pub(crate) fn update(&mut self, act: Move, branches: &Branches, out: &mut Effects) {
+    pub(crate) fn update(&mut self, act: Move, branches: &Branches, is_exercise: bool, out: &mut Effects) {
         let Some(state) = &mut self.state else {
             let other = match act {
                 Move::Open => branches.family().iter().map(|branch| branch.id).rfind(|id| *id != branches.current()),
@@ -97,7 +127,14 @@ impl ComparisonMode {
                 state.choose(side, pick);
                 focus_side_button(side, out);
             }
-            Move::Slice => run_slice(state, out),
+            Move::Slice => {
+                run_slice(state, out);
+                // An exercise keeps its own address.
+                if let Some(fragment) = state.address().filter(|_| !is_exercise).map(|address| address.fragment()) {
+                    history::replace_fragment(&format!("#{fragment}"));
+                    self.own_fragment = Some(fragment);
+                }
+            }
             Move::Stop => state.stop(),
             Move::Choose(side) => {
                 state.play(false);
@@ -117,6 +154,7 @@ impl ComparisonMode {
         out.push(Effect::CloseMenu);
         out.dismiss_toast();
         self.previous_focus = dom::focused_selector();
+        self.previous_fragment = dom::fragment();
         self.state = Some(ComparisonState::new(branches.session(), branches.current(), other, branches.list()));
         out.later(Act::Compare(Move::Slice));
         out.focus("[data-testid='compare-close']");
@@ -124,6 +162,10 @@ impl ComparisonMode {
 
     fn close(&mut self, out: &mut Effects) {
         self.state = None;
+        if self.own_fragment.take() == Some(dom::fragment()) {
+            let separator = if self.previous_fragment.is_empty() { "" } else { "#" };
+            history::replace_fragment(&format!("{}{separator}{}", dom::page_address(), self.previous_fragment));
+        }
         // A diagram that was opened just before the comparison can be laid out now.
         out.send(Act::SpaceTime(SpaceTimeAct::LookAhead));
         out.later(Act::Measure);

@@ -9,6 +9,7 @@ use replicarium_session::{Branch, BranchId, Opened, Opening, Session};
 use replicarium_stage::scene::Detail;
 
 use super::Pick;
+use super::address::Address;
 use super::bar::Summary;
 use super::clock::Lanes;
 use crate::browser::dom;
@@ -91,17 +92,22 @@ pub(crate) struct ComparisonState {
     pub(super) hovered: Option<(Side, usize)>,
     /// The time to return to after swapping the runs.
     moment: Option<Span>,
+    /// The length that the address has given.
+    length: Option<Span>,
 }
 
 impl ComparisonState {
     /// Compares a run with another branch, or else with its scenario's first variation, or else with a changed setting.
     pub(crate) fn new(here: &Session, current: BranchId, other: Option<BranchId>, branches: Vec<Branch>) -> Self {
+        // The earlier branch is what was there before the change.
+        let is_other_older = other.is_some_and(|other| other.0 < current.0);
         let other = other.map(Pick::Branch);
         let scenario = here.scenario();
         let variation = || (scenario.variation.is_none() && !scenario.tries.is_empty()).then_some(Pick::Variation(1));
         let setting = || Pick::Setting(another_setting(scenario));
+        let other = other.or_else(variation).unwrap_or_else(setting);
         Self {
-            picks: [Pick::Here, other.or_else(variation).unwrap_or_else(setting)],
+            picks: if is_other_older { [other, Pick::Here] } else { [Pick::Here, other] },
             here: here.clone(),
             branches,
             current,
@@ -116,7 +122,22 @@ impl ComparisonState {
             at_end: true,
             hovered: None,
             moment: None,
+            length: None,
         }
+    }
+
+    pub(super) fn with_address(self, Address { links, length }: Address) -> Self {
+        Self { picks: links.map(Pick::Link), length: Some(length), ..self }
+    }
+
+    #[cfg(test)]
+    pub(crate) fn outcome(&self) -> Option<(String, Vec<OutcomeRow>)> {
+        self.arena.as_ref().map(|arena| (arena.summary.clone(), arena.comparison.outcome_at_end()))
+    }
+
+    /// None until it is ready.
+    pub(crate) fn address(&self) -> Option<Address> {
+        self.arena.as_ref().filter(|_| self.is_ready()).map(|arena| Address::of(&arena.comparison))
     }
 
     /// The run from which the comparison was opened.
@@ -153,6 +174,7 @@ impl ComparisonState {
             Side::B => 1,
         };
         self.picks[place] = pick;
+        self.length = None;
         self.reset();
     }
 
@@ -240,7 +262,8 @@ impl ComparisonState {
             return;
         }
         let [Some(a), Some(b)] = std::mem::take(&mut self.opened) else { return };
-        let length = Comparison::usual_length(a.session(), b.session());
+        let usual = Comparison::usual_length(a.session(), b.session());
+        let length = self.length.map_or(usual, |length| length.min(usual));
         let comparison = Comparison::new(a, b, length);
         self.arena = Some(OpenedRuns {
             shown: Side::BOTH.map(|side| RunView::new(&comparison, side)),
@@ -271,7 +294,7 @@ impl ComparisonState {
             return Ok(None);
         };
         Ok(Some(match pick {
-            Pick::Here | Pick::Branch(_) | Pick::Scenario(_) => Contender::new(&name, session),
+            Pick::Here | Pick::Branch(_) | Pick::Scenario(_) | Pick::Link(_) => Contender::new(&name, session),
             Pick::Variation(_) | Pick::Setting(_) => Contender::like_in(&name, session, &self.here),
         }))
     }
@@ -293,6 +316,7 @@ impl ComparisonState {
                 .varied(Some(*number))
                 .map(varied)
                 .map_err(|error| crate::labels::sentence(&error.message)),
+            Pick::Link(link) => Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
             Pick::Setting(line) => changed(self.here.scenario(), line).map(varied),
             Pick::Scenario(slug) => {
                 let scenario = Scenario::by_slug(slug).ok_or_else(|| "There is no such scenario.".to_owned())?;
@@ -317,6 +341,7 @@ impl ComparisonState {
                 tried.map_or_else(|| "a variation".to_owned(), |tried| tried.title.clone())
             }
             Pick::Setting(line) => line.clone(),
+            Pick::Link(_) => "a linked run".to_owned(),
             Pick::Scenario(slug) => {
                 Scenario::by_slug(slug).map_or_else(|| slug.clone(), |scenario| scenario.title().to_owned())
             }

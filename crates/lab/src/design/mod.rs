@@ -11,6 +11,7 @@ use replicarium_engine::replication::{Policy, ProtocolKind, counted};
 use replicarium_engine::sim::ZoneId;
 use replicarium_player::table;
 use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use replicarium_systems::{Configuration, System};
 
 const SLUG: &str = "my-cluster";
@@ -18,6 +19,8 @@ const TITLE: &str = "My cluster";
 /// Without retries, the first write after a failover would go to the dead leader and time out. A database's preset has
 /// its own client.
 const CLIENT: &str = "[[clients]]\ntime_out = \"5 s\"\nattempts = 40\n";
+/// A write of shards takes three round trips, and an earlier retry would compete with it.
+const SLOW_RETRIES: &str = "attempt_time_out = \"700 ms\"\n";
 /// A larger cluster would open as a heat map.
 const SERVERS_LIMIT: usize = 50;
 /// One for each letter.
@@ -99,7 +102,10 @@ impl Design {
     pub(crate) fn scenario(self) -> Result<Scenario, String> {
         self.check()?;
         let software = match self.software {
-            Software::Protocol(_) => format!("[protocol]\nname = \"{}\"\n\n{CLIENT}", self.software.keyword()),
+            Software::Protocol(protocol) => {
+                let retries = if protocol.description(&Policy::default()).splits_files() { SLOW_RETRIES } else { "" };
+                format!("[protocol]\nname = \"{}\"\n\n{CLIENT}{retries}", self.software.keyword())
+            }
             Software::Database(system) => {
                 let mut configuration = Configuration::new(system);
                 configuration.set_servers(self.servers).map_err(|error| error.to_string())?;
@@ -165,4 +171,19 @@ fn is_redesigned(scenario: &Scenario) -> bool {
         written.settings.policy.files != scenario.settings.policy.files
             || written.settings.servers != scenario.settings.servers
     })
+}
+
+/// Whether a run began with *New cluster*.
+pub(crate) fn is_own(session: &Session) -> bool {
+    session.scenario().slug == SLUG
+}
+
+/// The name of a saved run. All designs have one title, so theirs also says what is in them.
+pub(crate) fn entry_title(session: &Session) -> String {
+    let title = &session.scenario().title;
+    if is_own(session) {
+        format!("{title}: {}, {}", session.settings().policy.files.title(), table::summary(session))
+    } else {
+        title.clone()
+    }
 }

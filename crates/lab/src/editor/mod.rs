@@ -28,8 +28,10 @@ pub(crate) use self::draft::LabRun;
 use self::draft::{Draft, Reading};
 use self::fields::Form;
 use self::work::{AuditResults, Found, Known, Tried, Work};
+use replicarium_player::view::run_store::request_persistence;
+
 use crate::act::Act;
-use crate::browser::{dom, files, persistence, slice};
+use crate::browser::{dom, files, slice};
 use crate::names;
 use crate::notice::Notice;
 
@@ -312,7 +314,7 @@ impl Editor {
         self.is_changed = true;
         if self.draft.store() {
             self.stored = Draft::stored();
-            persistence::request();
+            request_persistence();
         } else {
             self.status =
                 Some(Notice::error("This browser can’t store drafts. Save the file before you leave.".to_owned()));

@@ -55,6 +55,8 @@ pub(crate) enum Effect {
         message: String,
     },
     ShowNewCluster,
+    /// Unfolds the details, at the audit.
+    ShowAudit,
     ShowFirstStep,
     /// Chooses a speed at which a variation's result comes soon.
     AwaitVariation,

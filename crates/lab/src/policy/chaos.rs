@@ -122,6 +122,7 @@ impl ChaosPanel {
             if is_slow {
                 act.emit(Act::Playback(PlaybackAct::SetSpeed(REAL_TIME)));
             }
+            act.emit(Act::Playback(PlaybackAct::Play));
             if is_open {
                 act.emit(Act::Policy(PolicyAct::ToggleChaos));
             }

@@ -70,7 +70,9 @@ impl Runs {
 
     /// The undo history keeps only the labels of its actions.
     pub(crate) fn undoes_kill(&self) -> bool {
-        self.branches.undo_label().is_some_and(|label| label.starts_with("kill "))
+        let last = self.session().commands().last().map(|timed| &timed.command);
+        let kill = last.filter(|command| matches!(command, Command::Kill { .. }));
+        kill.is_some_and(|kill| self.branches.undo_label() == Some(&replicarium_session::command_label(kill)))
     }
 
     pub(crate) fn tree(&self) -> Shared<Vec<BranchRow>> {

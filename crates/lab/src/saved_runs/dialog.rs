@@ -23,7 +23,7 @@ pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
     };
     html! {
         <Modal key="runs" title="Your runs" act={act.clone()}>
-            <p key="what" class="note">{ "Your runs and their branches are saved in this browser and never uploaded. After a reload, you continue where you left off. An entry is named after its latest scenario, and Undo leads back to the earlier ones." }</p>
+            <p key="what" class="note">{ "Your runs and their branches are saved in this browser and never uploaded. After a reload, you continue where you left off. Each cluster of your own has its own entry. Any other entry is named after its latest scenario, and has the earlier ones as branches." }</p>
             { body }
             <div key="actions" class="modal-actions">
                 <button data-testid="fresh-run" onclick={emit(act, || Act::SavedRuns(SavedRunsAct::Fresh))}>{ "Start a new run" }</button>

@@ -15,6 +15,7 @@ use crate::act::course::CourseAct;
 use crate::act::{Act, BranchAct, Dialog, FilePreview, SavedRunList, SavedRunsAct, UnreadableRun};
 use crate::browser::saved_runs::{self as storage, STORE, Slot};
 use crate::browser::{dom, tab};
+use crate::design;
 use crate::effect::{Effect, Effects, OpenRequest, Task, Timer, Toast};
 use crate::opening::reason;
 use crate::runs::{ROOT_BRANCH_NAME, Runs, default_run};
@@ -68,9 +69,15 @@ impl SavedRuns {
             SavedRunsAct::Read(id, Ok(bytes)) => open(id, bytes, out),
             SavedRunsAct::Read(_, Err(error)) => out.error(format!("This run can't be opened: {error}.")),
             SavedRunsAct::Fresh => out.open("a new run", default_run(), |opened, out| {
-                out.send(switch_to(storage::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME)));
-                out.play();
+                out.send(Act::SavedRuns(SavedRunsAct::Begin(Box::new(opened.session))));
             }),
+            SavedRunsAct::Begin(session) => {
+                out.send(switch_to(storage::new_id(), Branches::new(*session, ROOT_BRANCH_NAME)));
+                out.play();
+                if is_worth_saving(runs.branches()) {
+                    out.info("Your previous run is saved under Your runs.");
+                }
+            }
             SavedRunsAct::Opened { id, branches } => {
                 self.save(runs, out);
                 self.slot = Rc::new(Slot::new(id, dom::date_ms()));
@@ -104,13 +111,13 @@ impl SavedRuns {
     /// Stores the runs in the tab, and returns the task that stores them in the database, unless they are untouched.
     pub(crate) fn store(&self, runs: &Branches) -> Option<Task> {
         let session = runs.session();
-        if runs.is_untouched() {
+        if !is_worth_saving(runs) {
             // The address and the clock are enough to reproduce it.
             tab::remember_watched(session.now().since(session.start()));
             return None;
         }
         let slot = Rc::clone(&self.slot);
-        let title = session.scenario().title.clone();
+        let title = design::entry_title(session);
         let branches = u32::try_from(runs.list().len()).unwrap_or(u32::MAX);
         let bytes = runs.to_bytes();
         tab::remember(&slot.id());
@@ -120,6 +127,10 @@ impl SavedRuns {
             Some(Act::SavedRuns(SavedRunsAct::Failed(error.to_string())))
         })))
     }
+}
+
+fn is_worth_saving(runs: &Branches) -> bool {
+    !runs.is_untouched() || design::is_own(runs.session())
 }
 
 async fn list(own_id: String) -> Act {

@@ -15,12 +15,20 @@ use crate::{settings, source};
 
 /// Free play gets its backup when the visitor first asks for it. Until then, nothing may claim that a file has one.
 pub(crate) fn setting() -> Override {
-    Override { key: "backups".to_owned(), value: format!("[{{ name = \"{BACKUP_NAME}\", keep = 1 }}]") }
+    Override {
+        key: "backups".to_owned(),
+        value: format!("[{{ name = \"{BACKUP_NAME}\", keep = 1, starts_empty = true }}]"),
+    }
+}
+
+/// Whether a setting adds the visitor's backup. In the stored runs of earlier releases, that begins with a snapshot.
+pub(crate) fn is_setting(one: &Override) -> bool {
+    *one == setting() || (one.key == "backups" && one.value == format!("[{{ name = \"{BACKUP_NAME}\", keep = 1 }}]"))
 }
 
 /// The scenario as it was before the visitor's first backup.
 pub(crate) fn removed_from(scenario: &Arc<Scenario>) -> Result<Arc<Scenario>, String> {
-    let others: Vec<Override> = scenario.overrides.iter().filter(|one| **one != setting()).cloned().collect();
+    let others: Vec<Override> = scenario.overrides.iter().filter(|one| !is_setting(one)).cloned().collect();
     if others.len() == scenario.overrides.len() {
         return Ok(Arc::clone(scenario));
     }
@@ -57,8 +65,8 @@ pub(crate) fn prepared(session: &Session) -> Result<Option<Session>, String> {
     trial.drop_events();
     trial.apply(snapshot(&prepared)).map_err(|error| refusal(&error))?;
     let is_taken = trial.fresh_events().iter().any(|event| matches!(event.kind, EventKind::BackupTaken { .. }));
-    // A skipped file would keep its copy from the engine's initial snapshot, which the visitor never made.
-    let is_first = session.backups().is_empty() || is_before_backup(session);
+    // In an older run, a skipped file would keep its copy from a snapshot that the visitor never made.
+    let is_first = is_before_backup(session) && session.backups().iter().any(|backup| backup.point.is_some());
     let is_complete = trial.backups().iter().all(|backup| backup.missing.is_empty());
     Ok((is_taken && (is_complete || !is_first)).then_some(prepared))
 }

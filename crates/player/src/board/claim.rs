@@ -35,7 +35,8 @@ pub(crate) enum AttackFact {
     WouldLose(Vec<Loss>),
     /// The attack was repeated after its fix.
     Survived {
-        has_failed_write: bool,
+        /// If a write of the attack got no ack, the servers that have it.
+        unacknowledged_on: Option<Vec<ServerId>>,
     },
     /// The search's own sentence.
     NothingFound(String),
@@ -233,9 +234,13 @@ impl AttackFact {
                     more => format!("You would lose {what}, and more in {more} other files."),
                 }
             }
-            Self::Survived { has_failed_write: false } => "The same attack now loses nothing.".to_owned(),
-            Self::Survived { has_failed_write: true } => {
+            Self::Survived { unacknowledged_on: None } => "The same attack now loses nothing.".to_owned(),
+            Self::Survived { unacknowledged_on: Some(holders) } if holders.is_empty() => {
                 "The same attack now loses nothing, because its write is never acknowledged.".to_owned()
+            }
+            Self::Survived { unacknowledged_on: Some(holders) } => {
+                let keep = if holders.len() == 1 { "keeps" } else { "keep" };
+                format!("The same attack now loses nothing. Its write gets no ack, but {} {keep} it.", listed(holders))
             }
             Self::NothingFound(sentence) => sentence.clone(),
         }

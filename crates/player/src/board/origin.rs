@@ -48,11 +48,13 @@ pub(crate) fn has_visitors_backup(session: &Session) -> bool {
         && matches!(&session.backups()[..], [only] if only.settings.name == BACKUP_NAME && only.settings.keep == 1)
 }
 
-/// The engine's backups begin with a snapshot. The visitor's exists only once the visitor has made it.
+/// The visitor's backup exists only once the visitor has made it, although in older runs it begins with a snapshot.
 pub(crate) fn is_before_backup(session: &Session) -> bool {
     has_visitors_backup(session)
-        && session.backups().iter().all(|backup| backup.point == Some(Span::ZERO))
-        && !is_backed_up_at_start(session)
+        && session.backups().iter().all(|backup| match backup.point {
+            None => backup.settings.starts_empty,
+            Some(point) => point == Span::ZERO && !is_backed_up_at_start(session),
+        })
 }
 
 /// A snapshot that is taken before the clock has moved has the same time as the engine's first one.

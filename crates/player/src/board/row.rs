@@ -4,7 +4,7 @@ use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::{Description, GroupPlacement, OperationOptions, Version};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Command, CopyCount, CopyView, EventKind, OperationKind, OutcomeView, View};
+use replicarium_engine::world::{Command, CopyCount, CopyView, EventKind, OperationKind, OutcomeView, Placement, View};
 use replicarium_session::{Session, Subject};
 use replicarium_stage::excerpt::recent_contents;
 
@@ -257,8 +257,15 @@ impl Row {
             _ => false,
         };
         let events = session.events();
-        let is_founder = usize::from(holder.0) <= session.scenario().settings.servers.len();
-        is_founder
+        let scenario = session.scenario();
+        let declared = scenario.files.iter().find(|(name, ..)| *name == self.name);
+        // The cluster assigns a lost adjustable file to servers that never get it.
+        let began_there = match declared.map(|(.., placement)| placement.fixed()) {
+            Some(Placement::OneServer(only)) => only == holder,
+            None if self.wanted.is_some() => false,
+            _ => usize::from(holder.0) <= scenario.settings.servers.len(),
+        };
+        began_there
             || events.about(Subject::File(self.file)).any(|event| stores(&event.kind))
             || events.incidents().iter().any(|event| stores(&event.kind))
     }

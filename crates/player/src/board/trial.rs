@@ -42,8 +42,8 @@ pub(crate) struct ShownTrials {
 #[derive(Clone, Debug)]
 pub(crate) struct AttackStep {
     pub(crate) label: String,
-    /// Whether it is a write that its client never saw succeed.
-    pub(crate) is_failed_write: bool,
+    /// If it is a write that its client never saw succeed, the servers that have it in the end.
+    pub(crate) unacknowledged_on: Option<Vec<ServerId>>,
     pub(crate) rows: Vec<Rc<Row>>,
     pub(crate) trial: Trial,
 }

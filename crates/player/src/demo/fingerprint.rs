@@ -14,7 +14,7 @@ pub(crate) fn checksum(text: &str) -> u32 {
 /// The fingerprint before the first command.
 pub(super) fn initial(seed: u64, overrides: &[Override]) -> u32 {
     // The visitor's first backup changes nothing that came before it.
-    let settings = overrides.iter().filter(|one| **one != backup::setting());
+    let settings = overrides.iter().filter(|one| !backup::is_setting(one));
     settings.fold(checksum(&seed.to_string()), |before, one| checksum(&format!("{before} {one}")))
 }
 

@@ -91,9 +91,9 @@ impl AttackRun {
             Phase::NothingFound { sentence, .. } => AttackFact::NothingFound(sentence.clone()),
             Phase::Playing { attack, step, .. } => match attack.steps.get(*step) {
                 Some(shown) => AttackFact::Step { label: shown.label.clone(), is_first: *step == 0 },
-                None if attack.losses.is_empty() => {
-                    AttackFact::Survived { has_failed_write: attack.steps.iter().any(|step| step.is_failed_write) }
-                }
+                None if attack.losses.is_empty() => AttackFact::Survived {
+                    unacknowledged_on: attack.steps.iter().rev().find_map(|step| step.unacknowledged_on.clone()),
+                },
                 None => AttackFact::WouldLose(attack.losses.clone()),
             },
         };

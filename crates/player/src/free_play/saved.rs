@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use replicarium_engine::sim::Content;
+use replicarium_engine::text::counted;
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use serde::de::DeserializeOwned;
@@ -77,6 +78,9 @@ pub(crate) struct Record {
     /// For each of the visitor's writes in this run, a checksum of that write and all before it.
     #[serde(skip)]
     pub(super) own_writes: Vec<u32>,
+    /// What the offer calls it.
+    #[serde(skip)]
+    pub(super) title: String,
 }
 
 impl Record {
@@ -87,6 +91,7 @@ impl Record {
             undo: storage.get(UNDO),
             redo: storage.get(REDO),
             own_writes: Vec::new(),
+            title: String::new(),
             is_outdated: storage.get(OUTDATED).is_some(),
         }
     }
@@ -108,6 +113,18 @@ impl Record {
         let has_undo = put(storage, UNDO, self.undo.as_deref()) && put(storage, REDO, self.redo.as_deref());
         storage.remove(OUTDATED);
         if has_undo { Saved::Everything } else { Saved::WithoutUndo }
+    }
+
+    pub(super) fn is_touched(&self) -> bool {
+        self.run.is_some()
+    }
+
+    pub(super) fn follows_undo(&self) -> bool {
+        self.redo.is_some()
+    }
+
+    pub(super) fn without_undo(&self) -> Self {
+        Self { undo: None, redo: None, ..self.clone() }
     }
 
     pub(super) fn to_bytes(&self) -> Option<Vec<u8>> {
@@ -218,6 +235,8 @@ impl FreePlay {
             if self.can_undo() || !is_link {
                 record.own_writes = self.own_writes();
             }
+            let writes = counted(record.own_writes.len() as u64, "write");
+            record.title = format!("{}; {writes}", crate::table::summary(&self.session));
         }
         Some(record)
     }

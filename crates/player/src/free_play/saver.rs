@@ -5,12 +5,11 @@
 //!
 //! A record in the database never changes. A save adds a new one, and then deletes those that it supersedes. Two tabs
 //! that continue the same record thus can't overwrite each other. A record is superseded only by one that has all of its
-//! visitor's writes, so *Start over* and *Undo* delete no file.
+//! visitor's writes, so *Start over* and *Undo* delete no file. Only the visitor discards one, and so no other
+//! record may bring it back through its steps of *Undo*.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-
-use replicarium_engine::text::counted;
 
 use super::saved::{self, OUTDATED, Record, Saved, Storage};
 
@@ -20,6 +19,8 @@ const OWNED: &str = "-records";
 const KEPT: &str = "-kept";
 /// Separates the unique part of an ID from the checksum of the record's writes, if it has any.
 const BEFORE_CHECKSUM: char = '_';
+/// In the ID of a record whose steps of *Undo* lead to other records. Only the tab that still keeps those gets the steps.
+const LEADS_TO_OTHERS: char = '+';
 /// The ID of a record that has more than the tab's texts. `static/placeholder/placeholder.js` knows this key too.
 const OVERFLOW: &str = "-overflow";
 
@@ -30,6 +31,8 @@ pub(crate) trait Database {
     async fn put(&self, id: &str, title: String, bytes: &[u8]) -> bool;
     async fn load(&self, id: &str) -> Option<Vec<u8>>;
     async fn forget(&self, id: &str);
+    /// Such records are evicted apart from the others, so that they never displace the work of other visits.
+    async fn mark_undone(&self, id: &str);
 }
 
 /// Saves the free play of one address in one tab. The visitor keeps acting while it waits for the database.
@@ -124,26 +127,26 @@ impl Saver {
     async fn replace_owned(&self, tab: &mut dyn Storage, database: &impl Database) -> bool {
         let record = self.record();
         let earlier = self.owned.borrow().clone();
-        let new_id = self.needs_database().then(|| id_for(&record, database));
+        let kept_before = tab.get(KEPT).unwrap_or_default();
+        let all_earlier = kept_before.split_terminator(' ').chain(earlier.iter().map(String::as_str));
+        let (superseded, kept): (Vec<&str>, Vec<&str>) = all_earlier.partition(|id| supersedes(&record, id));
+        let new_id = self.needs_database().then(|| id_for(&record, !kept.is_empty(), database));
         if let Some(id) = &new_id {
-            let Some(bytes) = record.to_bytes() else { return false };
+            // A record that is too big for the tab needs its steps for a reload.
+            let has_undo = kept.is_empty() || self.in_tab.get() != Saved::Everything;
             // After a reload in the middle of this, the tab must not be offered its own record.
             self.own(earlier.iter().chain([id]).cloned().collect(), tab);
-            let title = counted(record.own_writes.len() as u64, "write");
-            if !database.put(id, title, &bytes).await {
-                self.own(earlier, tab);
+            if !put(id, &record, has_undo, database).await {
+                self.own(earlier.clone(), tab);
                 return false;
             }
             self.point_to(id, tab);
         }
-        let kept_before = tab.get(KEPT).unwrap_or_default();
-        let mut kept = Vec::new();
-        for id in kept_before.split_terminator(' ').chain(earlier.iter().map(String::as_str)) {
-            if supersedes(&record, id) {
-                database.forget(id).await;
-            } else {
-                kept.push(id);
-            }
+        for id in superseded {
+            database.forget(id).await;
+        }
+        for id in earlier.iter().filter(|id| record.follows_undo() && kept.contains(&id.as_str())) {
+            database.mark_undone(id).await;
         }
         if kept.is_empty() || !tab.set(KEPT, &kept.join(" ")) {
             tab.remove(KEPT);
@@ -183,7 +186,7 @@ impl Saver {
     /// Reads the record that was too big for the tab. If that fails, the tab's earlier run continues, with a notice.
     pub(crate) async fn restore(&self, tab: &mut dyn Storage, database: &impl Database) {
         let Some(id) = tab.get(OVERFLOW) else { return };
-        let loaded = load(&id, database).await;
+        let loaded = load(&id, tab.get(KEPT).is_some(), database).await;
         if loaded.is_none() {
             self.release(tab);
         }
@@ -201,15 +204,35 @@ impl Saver {
         database: &impl Database,
     ) -> Result<(), &'static str> {
         let record =
-            load(id, database).await.ok_or("That cluster can't be read, or another tab has just changed it.")?;
-        if self.is_busy() || self.saved() != Saved::Everything {
+            load(id, false, database).await.ok_or("That cluster can't be read, or another tab has just changed it.")?;
+        let present = self.record();
+        let is_only_in_tab = present.is_touched() && !self.needs_database();
+        if self.is_busy()
+            || self.saved() != Saved::Everything
+            || is_only_in_tab && !put(&database.new_id(), &present, tab.get(KEPT).is_none(), database).await
+        {
             return Err("The cluster on the screen is not saved yet. Open the other one in a new tab.");
         }
+        // The steps of *Undo* that led to those are gone.
+        tab.remove(KEPT);
         self.own(vec![id.to_owned()], tab);
         saved::take_run(tab);
         tab.set(OVERFLOW, id);
         self.record.replace(Rc::new(record));
         Ok(())
+    }
+
+    /// Deletes an offered record. Returns whether the tab's steps of *Undo* led to it, and are now gone too.
+    pub(crate) async fn discard(&self, id: &str, tab: &mut dyn Storage, database: &impl Database) -> bool {
+        database.forget(id).await;
+        if !tab.get(KEPT).unwrap_or_default().split(' ').any(|kept| kept == id) {
+            return false;
+        }
+        tab.remove(KEPT);
+        let record = self.record().without_undo();
+        self.in_tab.set(record.write(tab));
+        self.record.replace(Rc::new(record));
+        true
     }
 
     /// Removes a run that can't be opened from the tab, and returns its text.
@@ -219,8 +242,15 @@ impl Saver {
     }
 }
 
-fn id_for(record: &Record, database: &impl Database) -> String {
-    let id = database.new_id();
+async fn put(id: &str, record: &Record, has_undo: bool, database: &impl Database) -> bool {
+    let bytes = if has_undo { record.to_bytes() } else { record.without_undo().to_bytes() };
+    let Some(bytes) = bytes else { return false };
+    database.put(id, record.title.clone(), &bytes).await
+}
+
+fn id_for(record: &Record, leads_to_others: bool, database: &impl Database) -> String {
+    let mut id = database.new_id();
+    id.extend(leads_to_others.then_some(LEADS_TO_OTHERS));
     match record.own_writes.last() {
         Some(checksum) => format!("{id}{BEFORE_CHECKSUM}{checksum}"),
         None => id,
@@ -232,6 +262,7 @@ fn supersedes(record: &Record, id: &str) -> bool {
     checksum.parse().is_ok_and(|checksum| record.own_writes.contains(&checksum))
 }
 
-async fn load(id: &str, database: &impl Database) -> Option<Record> {
-    Record::from_bytes(&database.load(id).await?)
+async fn load(id: &str, keeps_others: bool, database: &impl Database) -> Option<Record> {
+    let record = Record::from_bytes(&database.load(id).await?)?;
+    Some(if id.contains(LEADS_TO_OTHERS) && !keeps_others { record.without_undo() } else { record })
 }

@@ -251,3 +251,21 @@ fn is_as_on_front_page(session: &Session) -> bool {
     };
     origin::suits(session) && given(session).all(is_offered) && !has_workload(session)
 }
+
+/// Tells saved clusters apart without showing what any file holds, as in "3 servers with a.txt and b.txt".
+#[must_use]
+pub fn summary(session: &Session) -> String {
+    let servers = replicarium_engine::text::counted(session.world().servers().count() as u64, "server");
+    let mut names: Vec<String> =
+        session.world().files().map(|file| crate::story::short_name(session.file_name(file))).collect();
+    // The visitor's own files are the newest.
+    names.reverse();
+    if names.is_empty() { servers } else { format!("{servers} with {}", named_first(&names)) }
+}
+
+fn named_first(names: &[String]) -> String {
+    match names {
+        [first, rest @ ..] if rest.len() > 2 => format!("{first} and {} other files", rest.len()),
+        _ => replicarium_engine::text::listed(names),
+    }
+}

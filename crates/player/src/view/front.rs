@@ -468,7 +468,7 @@ impl Front {
         html! {
             <>
                 if page == Page::Share && address::is_route(&self.fragment) {
-                    <Field id="address" label="The address of these settings and their answer"
+                    <Field id="address" label="The address of these settings, without any pasted text"
                         text={location().and_then(|location| location.href().ok()).unwrap_or_default()} />
                 }
                 { content }

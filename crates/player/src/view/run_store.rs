@@ -45,7 +45,7 @@ impl fmt::Display for Error {
 pub struct Entry {
     /// Its key, from [`new_id`].
     pub id: String,
-    /// The title of its scenario, or for free play the number of writes.
+    /// The title of its scenario, or a summary of its servers and files.
     pub title: String,
     /// The number of its branches.
     pub branches: u32,
@@ -125,6 +125,7 @@ impl RunStore {
         transaction.object_store(ENTRIES)?.put(&entry.to_js(), Some(&key))?;
         if let Some(bytes) = bytes {
             transaction.object_store(BYTES)?.put(&Uint8Array::from(bytes).into(), Some(&key))?;
+            request_persistence();
         }
         commit(transaction, &database).await
     }
@@ -180,7 +181,21 @@ async fn commit(transaction: Transaction, database: &Database) -> Result<(), Err
     let result = transaction.commit()?.await?;
     database.close();
     // A browser that has no room aborts the transaction, and reports no error.
-    if result.is_committed() { Ok(()) } else { Err(Error("its storage is full".to_owned())) }
+    if result.is_committed() {
+        Ok(())
+    } else {
+        Err(Error("it has refused the write, probably because its storage is full".to_owned()))
+    }
+}
+
+/// Asks the browser not to erase the site's storage, through `static/workshop/persistence.js`. Firefox asks the user,
+/// so call this only when there is work to keep.
+pub fn request_persistence() {
+    if cfg!(target_arch = "wasm32")
+        && let Some((window, event)) = web_sys::window().zip(web_sys::Event::new("replicarium-work-stored").ok())
+    {
+        window.dispatch_event(&event).ok();
+    }
 }
 
 /// A unique ID for a new run: the time and a random number.

@@ -59,6 +59,10 @@ impl Lab {
                 out.send(Act::SpaceTime(SpaceTimeAct::Show(view)));
                 out.send(Act::Playback(PlaybackAct::SetSpeed(self.story.initial_speed())));
             }
+            Effect::ShowAudit => {
+                self.sidebar.set_folded(false);
+                out.send(Act::ShowTab(crate::act::Tab::Audit));
+            }
             Effect::ShowFirstStep => {
                 if let Some(first) = steps::first_moment(session) {
                     out.push(Effect::SendAsUser(Act::Playback(PlaybackAct::ShowStep(first))));

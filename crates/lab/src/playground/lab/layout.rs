@@ -6,6 +6,7 @@ use yew::prelude::*;
 use super::Lab;
 use crate::act::Dialog;
 use crate::act::spacetime::View;
+use crate::analyses::audit;
 use crate::browser::theme;
 use crate::card::steps;
 use crate::compare::state::ComparisonState;
@@ -81,7 +82,7 @@ impl Lab {
                     if self.policy.is_editor_open() {
                         { self.policy.view_editor(session, locks.allowed(), act) }
                     } else {
-                        { self.sidebar.view(session, &self.monitor, &self.diagram, self.analyses.audit_report(), locks.clone(), act) }
+                        { self.sidebar.view(session, &self.monitor, &self.diagram, self.analyses.audit_report(session), locks.clone(), act) }
                     }
                 </main>
                 { self.playback.view(&self.runs, &self.monitor, self.diagram.time_ranges(), act) }
@@ -135,7 +136,7 @@ impl Lab {
         let view = self.current_view();
         let status = if view == View::Table {
             let toggle = self.sidebar.view_toggle(!self.monitor.violations().is_empty(), &self.act);
-            html! { <>{ self.story.view_design(snapshot) }if !self.course.is_open() { { toggle } }</> }
+            html! { <>{ self.story.view_design(snapshot) }if !self.course.is_open() { { audit::button(&self.act) }{ toggle } }</> }
         } else {
             self.cluster.view_status(self.runs.session(), snapshot, self.playback.can_follow_updates(), &self.act)
         };

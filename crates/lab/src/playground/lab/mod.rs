@@ -117,7 +117,7 @@ impl Lab {
             out.info("Your run was restored after the reload.");
         }
         let fragment = dom::fragment();
-        if course::addressed(&fragment).is_some() {
+        if course::addressed(&fragment).is_some() || fragment.starts_with(route::COMPARISON) {
             out.later(Act::HashChanged);
         } else if fragment.is_empty() && course::source::asked().is_some() {
             out.later(Act::Course(CourseAct::Map));

@@ -76,7 +76,7 @@ impl Lab {
             Act::Policy(act) => self.policy.update(act, session, out),
             Act::SpaceTime(act) => self.diagram.update(act, session, self.cluster_view(), out),
             Act::Course(act) => self.course.update(act, session, self.policy.unapplied(), out),
-            Act::Compare(act) => self.comparison.update(act, self.runs.branches(), out),
+            Act::Compare(act) => self.comparison.update(act, self.runs.branches(), self.runs.is_attempt(), out),
 
             Act::Apply(command) => self.apply(command, out),
             Act::ApplyAll(commands, name) => self.runs.apply_all(commands, &name, self.monitor.timeline(), out),
@@ -139,7 +139,9 @@ impl Lab {
         let out = &mut Effects::default();
         let is_in_course = self.course.visit(fragment, self.runs.session(), out);
         self.perform_all(out);
-        let render = is_in_course || link::follow(fragment, self.runs.session(), out);
+        let render = is_in_course
+            || self.comparison.visit(fragment, self.runs.branches(), out)
+            || link::follow(fragment, self.runs.session(), out);
         self.perform_all(out);
         render
     }

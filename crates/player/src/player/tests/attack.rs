@@ -51,7 +51,7 @@ fn an_attack_names_the_lost_contents_changes_nothing_and_fails_after_its_fix() {
         ("The same attack now loses nothing.", &[S1][..])
     );
     visitor.accept("Search for another");
-    assert!(visitor.caption().starts_with("The search lost no write in 3 runs"), "{}", visitor.caption());
+    assert!(visitor.caption().starts_with("No write was lost to any one kill, or in 3 runs"), "{}", visitor.caption());
     visitor.accept("Allow 2 kills");
     assert_eq!(trial(&visitor).killed.len(), 2);
     visitor.send(RunMessage::Undo);
@@ -71,6 +71,19 @@ fn an_attack_spares_the_dead_and_its_fix_replaces_them() {
     assert!(visitor.advice().text.starts_with("A tested fix: add"), "{}", visitor.advice().text);
     visitor.accept("Fix it and try again");
     assert_eq!(trial(&visitor).surviving, ["notes.txt"]);
+}
+
+#[test]
+fn a_write_without_an_ack_is_not_said_to_fail_if_a_server_keeps_it() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Kill { server: S1 });
+    visitor.wait();
+    attack(&mut visitor);
+    visitor.accept("Fix it and try again");
+    assert!(visitor.caption().ends_with("Its write gets no ack, but S4 keeps it."), "{}", visitor.caption());
+    visitor.give(Command::Kill { server: S2 });
+    visitor.wait();
+    assert_eq!(visitor.row("draft.txt").cells[1].state, crate::board::row::CellState::Empty, "S2 never had it");
 }
 
 #[test]

@@ -44,6 +44,7 @@ impl Storage for Tab {
 #[derive(Clone, Default)]
 pub(super) struct Disk {
     pub(super) records: RefCell<BTreeMap<String, Vec<u8>>>,
+    pub(super) undone: RefCell<Vec<String>>,
     pub(super) is_full: Cell<bool>,
     ids: Cell<usize>,
 }
@@ -63,6 +64,10 @@ impl Database for Disk {
 
     async fn forget(&self, id: &str) {
         self.records.borrow_mut().remove(id);
+    }
+
+    async fn mark_undone(&self, id: &str) {
+        self.undone.borrow_mut().push(id.to_owned());
     }
 }
 

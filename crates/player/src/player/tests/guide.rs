@@ -118,11 +118,12 @@ fn the_guide_writes_and_deletes_only_a_sample_of_its_own() {
 }
 
 #[test]
-fn a_first_backup_cannot_save_a_file_that_is_already_lost() {
+fn a_first_backup_skips_a_file_that_is_already_lost() {
     let mut visitor = Visitor::after_opening();
     visitor.give(Command::Kill { server: S1 });
     visitor.wait();
-    assert!(visitor.try_send(Message::BackUp).unwrap_err().contains("draft.txt"));
+    visitor.try_send(Message::BackUp).unwrap();
+    assert_eq!(visitor.row("notes.txt").backup.as_ref().unwrap().bytes(), b"Meet at 7\n");
     assert_eq!(visitor.row("draft.txt").backup, None);
 }
 

@@ -104,6 +104,43 @@ fn an_ignored_offer_stays_and_opening_it_keeps_the_other_cluster() {
 }
 
 #[test]
+fn opening_a_saved_cluster_keeps_a_design_without_writes() {
+    let mut visitor = after_writing("a").new_tab();
+    visitor.give(Command::AddServer { zone: None });
+    let design = visitor.session().commands().to_vec();
+    visitor.open_offered(0).unwrap();
+    assert_eq!(written(&visitor), "a");
+    visitor.open_offered(0).unwrap();
+    assert_eq!(visitor.session().commands(), design);
+}
+
+#[test]
+fn a_discarded_cluster_never_comes_back_through_undo() {
+    for is_same_tab in [true, false] {
+        let mut visitor = after_writing("secret");
+        visitor.send(RunMessage::Replay);
+        visitor.write("b");
+        let mut visitor = if is_same_tab { visitor.reloaded() } else { visitor.new_tab() };
+        visitor.discard_offered(visitor.offered().len() - 1);
+        if !is_same_tab {
+            visitor.open_offered(0).unwrap();
+        }
+        assert_eq!(written(&visitor), "b");
+        assert!(!visitor.free_play().can_undo() && !visitor.reloaded().free_play().can_undo());
+    }
+}
+
+#[test]
+fn only_undone_writes_are_marked_for_eviction() {
+    let mut visitor = after_writing("a");
+    visitor.send(RunMessage::Replay);
+    visitor.write("b");
+    assert!(visitor.disk.undone.borrow().is_empty());
+    visitor.send(RunMessage::Undo);
+    assert_eq!(*visitor.disk.undone.borrow(), visitor.offered()[..1]);
+}
+
+#[test]
 fn a_duplicated_tab_does_not_overwrite_the_original() {
     let mut first = after_writing("a");
     let mut second = Visitor::open_with(first.tab.clone(), Rc::clone(&first.disk), LOADED);

@@ -14,7 +14,6 @@ use replicarium_engine::world::{Command, OutcomeView, Placement};
 use replicarium_session::command_label;
 use replicarium_stage::geometry::Point;
 
-use super::browser::finish;
 use super::controls::{Entry, on_screen};
 use super::judge::check_page;
 use super::own_files::{MARK, OwnFiles};
@@ -26,7 +25,6 @@ use crate::board::column::ServerState;
 use crate::board::origin::given;
 use crate::board::request::ADD_SERVER;
 use crate::free_play::guide::Topic;
-use crate::free_play::saver::Database as _;
 use crate::parallel;
 use crate::player::Environment;
 use crate::player::clicks::{Click, ClickGuard};
@@ -77,10 +75,20 @@ impl Checked {
         self.own_files.check(free_play.session()).map_err(|error| self.explain(&error))
     }
 
+    /// The input of the run, while the table shows an attack on it.
+    fn attacked(&self) -> Option<replicarium_session::RunInput> {
+        let free_play = self.visitor.player.mode().free_play()?;
+        free_play.shows_attack().then(|| free_play.session().input())
+    }
+
     fn press(&mut self, message: Message) -> Result<(), String> {
         self.own_files.before(&self.visitor, &message);
         let is_form = matches!(self.visitor.player.dialog(), Some(Dialog::NewFile | Dialog::Copy(..)));
+        let attacked = self.attacked();
         self.visitor.send(message);
+        if attacked.zip(self.attacked()).is_some_and(|(before, after)| before != after) {
+            return Err(self.explain("an attack has outlived the cluster that it was about"));
+        }
         if is_form {
             self.visitor.send(Message::Close);
         }
@@ -313,13 +321,22 @@ impl RandomVisitor {
             0 => {}
             1 => {
                 self.pressed.insert("saved-discard");
-                finish(next.disk.forget(&next.offered()[0]));
+                next.discard_offered(0);
             }
             _ => {
                 self.pressed.insert("saved-open");
+                let builds = self.below(2) == 0;
+                if builds {
+                    next.give(Command::AddServer { zone: None });
+                }
+                let built = next.session().commands().to_vec();
                 next.open_offered(0)?;
                 if next.session().commands() != commands {
                     return Err(self.tab.explain("the offered cluster is another"));
+                }
+                let mut back = next.fork();
+                if builds && (back.open_offered(0).is_err() || back.session().commands() != built) {
+                    return Err(self.tab.explain("what the visitor had built can't be reached"));
                 }
             }
         }

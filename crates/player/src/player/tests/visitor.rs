@@ -112,6 +112,12 @@ impl Visitor {
         Ok(())
     }
 
+    pub(super) fn discard_offered(&mut self, index: usize) {
+        if finish(self.saver.discard(&self.offered()[index], &mut self.tab, &*self.disk)) {
+            *self = Self::start(self.tab.clone(), Rc::clone(&self.disk), self.saver.clone(), LOADED);
+        }
+    }
+
     /// Another tab at the same frame of free play, without its dialog.
     pub(super) fn fork(&self) -> Self {
         let mut player = Player::new(self.player.options().clone(), Record::default(), LOADED);

@@ -1,21 +1,28 @@
 //! A configuration in the page's address: `#/database/kafka?acks=1`.
 
 use replicarium_engine::text::quoted;
-use replicarium_systems::{Configuration, System};
+use replicarium_systems::{Configuration, InputState, Reading, System};
 
 const ROUTE: &str = "#/database";
+/// Says that the settings were pasted. The text itself may hold secrets and host names, so it stays out.
+const INPUT_KEY: &str = "input";
+const INPUT_STATES: [(&str, InputState); 3] =
+    [("pasted", InputState::Read), ("unread", InputState::PartlyRead), ("faulty", InputState::Faulty)];
 
 pub(in crate::view) fn is_route(fragment: &str) -> bool {
     fragment.strip_prefix(ROUTE).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?']))
 }
 
-pub(super) fn write(configuration: &Configuration) -> String {
-    let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(configuration.changed()).finish();
+pub(super) fn write(reading: &Reading) -> String {
+    let configuration = &reading.configuration;
+    let input = INPUT_STATES.iter().find(|(_, state)| Some(*state) == reading.input_state());
+    let pairs = configuration.changed().into_iter().chain(input.map(|(word, _)| (INPUT_KEY, *word)));
+    let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
     let separator = if query.is_empty() { "" } else { "?" };
     format!("{ROUTE}/{}{separator}{query}", configuration.system().name())
 }
 
-pub(super) fn read(fragment: &str) -> Result<Configuration, String> {
+pub(super) fn read(fragment: &str) -> Result<Reading, String> {
     let rest = fragment.strip_prefix(ROUTE).unwrap_or_default();
     let (path, query) = rest.split_once('?').unwrap_or((rest, ""));
     let system = match path.trim_matches('/') {
@@ -25,10 +32,19 @@ pub(super) fn read(fragment: &str) -> Result<Configuration, String> {
         })?,
     };
     let mut configuration = Configuration::new(system);
+    let mut input = None;
     for (name, value) in form_urlencoded::parse(query.as_bytes()) {
+        if name == INPUT_KEY {
+            let known = INPUT_STATES.iter().find(|(word, _)| *word == value);
+            input = Some(known.map_or(InputState::PartlyRead, |(_, state)| *state));
+            continue;
+        }
         configuration.set(&name, &value).map_err(|error| format!("This address can't be opened: {error}"))?;
     }
-    Ok(configuration)
+    Ok(match input {
+        Some(state) => Reading::without_input(configuration, state),
+        None => configuration.into(),
+    })
 }
 
 #[cfg(test)]
@@ -42,11 +58,26 @@ mod tests {
                 for choice in setting.choices {
                     let mut configuration = Configuration::new(system);
                     configuration.set(setting.name, choice).unwrap();
-                    assert!(is_route(&write(&configuration)));
-                    assert_eq!(read(&write(&configuration)), Ok(configuration));
+                    let address = write(&configuration.clone().into());
+                    assert!(is_route(&address));
+                    assert_eq!(read(&address), Ok(configuration.into()));
                 }
             }
         }
+    }
+
+    #[test]
+    fn an_address_is_no_more_reassuring_than_the_pasted_text() {
+        for (text, word) in [("fsync = on\n", "pasted"), ("fsync = on\ninclude 'secret-host.conf'\n", "unread")] {
+            let pasted = replicarium_systems::read_files(&[("postgresql.conf", text)], None).unwrap();
+            let address = write(&pasted);
+            assert_eq!(address, format!("#/database/postgresql?standbys=0&input={word}"));
+            let reloaded = read(&address).unwrap();
+            assert_eq!(reloaded.may_hide_a_loss(), pasted.may_hide_a_loss());
+            assert!(reloaded.notes[0].contains("another answer"));
+            assert_eq!(write(&reloaded), address);
+        }
+        assert!(read("#/database/redis?input=faulty").unwrap().present_fault.is_some());
     }
 
     #[test]
@@ -58,7 +89,8 @@ mod tests {
 
     #[test]
     fn released_addresses_keep_their_meaning() {
-        let configuration = read("#/database/postgresql?synchronous_standby_names=ANY+1+%28*%29&standbys=3").unwrap();
+        let configuration =
+            read("#/database/postgresql?synchronous_standby_names=ANY+1+%28*%29&standbys=3").unwrap().configuration;
         assert_eq!(configuration.changed(), [("synchronous_standby_names", "ANY 1 (*)"), ("standbys", "3")]);
     }
 }

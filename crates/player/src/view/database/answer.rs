@@ -16,7 +16,7 @@ pub(super) fn verdict(answer: &DatabaseAnswer, before: Option<&Before>) -> Html 
     let rest = answer.sentence.strip_prefix(&answer.headline).unwrap_or_default();
     let before = if answer.has_unread_input { None } else { before };
     let Some((before, headline)) = before.and_then(|before| Some((before, before.headline(answer)?))) else {
-        return html! { <><b>{ answer.headline.clone() }</b>{ rest }</> };
+        return html! { <><b>{ with_code(&answer.headline) }</b>{ rest }</> };
     };
     let assumed = if answer.assumptions.is_empty() {
         String::new()
@@ -70,7 +70,7 @@ pub(super) fn draw(
                 <tbody>{ for rows }</tbody>
             </table>
             <div class="remedy" data-testid="remedy">
-                { selected.map(|index| remedy(&answer.rows[index], index < search.finished_rows(), manager, tried)) }
+                { selected.map(|index| remedy(answer, &answer.rows[index], index < search.finished_rows(), manager, tried)) }
             </div>
             <ul class="warnings caveats">{ for caveats.into_iter().map(|text| html! { <li>{ format!("* {text}") }</li> }) }</ul>
             <ul class="warnings">{ for answer.warnings.iter().map(|text| html! { <li>{ text.clone() }</li> }) }</ul>
@@ -78,10 +78,17 @@ pub(super) fn draw(
     }
 }
 
-fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Callback<MouseEvent>) -> Html {
+fn remedy(
+    answer: &DatabaseAnswer,
+    row: &DatabaseRow,
+    is_final: bool,
+    manager: Option<&str>,
+    tried: &Callback<MouseEvent>,
+) -> Html {
     let title = html! { <b>{ row.title.clone() }{ ": " }</b> };
     let Some(remedy) = &row.remedy else {
         let text = match (row.has_loss(), is_final) {
+            (false, _) if answer.has_unread_input => "what is lost is not known, for the reasons above.",
             (false, _) => "no loss was found, which is no proof that there is none.",
             (true, false) => "looking for settings that help…",
             (true, true) => "none of the settings that were tried reduces this loss.",

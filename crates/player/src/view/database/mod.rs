@@ -42,7 +42,7 @@ part!(pub(super) PAGE: DatabasePage in databases = super::style::with_styles(cra
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
-    pub(super) initial: Configuration,
+    pub(super) initial: Reading,
     pub(super) run: SharedRun,
 }
 
@@ -89,12 +89,6 @@ fn next_slice(ctx: &Context<Database>) -> NextSlice {
     NextSlice::new(move || link.send_message(Message::Slice))
 }
 
-fn search(reading: &Reading) -> Result<DatabaseSearch, DatabaseError> {
-    Ok(DatabaseSearch::new(&reading.configuration)?
-        .with_assumptions(reading.assumptions())
-        .with_unread_input(reading.may_hide_a_loss()))
-}
-
 fn ask(system: System) -> &'static str {
     match system {
         System::Kafka | System::Etcd | System::Cassandra => "Ask your database. Run this read-only command:",
@@ -106,7 +100,8 @@ fn ask(system: System) -> &'static str {
 fn notes(reading: &Reading, is_before: bool) -> Html {
     let is_doubt =
         |note: &String| reading.differences.contains(note) || reading.gaps.iter().any(|gap| gap.note == *note);
-    let notes = reading.notes.iter().filter(|note| is_doubt(note) == is_before);
+    let notes = reading.notes.iter().filter(|note| reading.present_fault.as_ref() != Some(note));
+    let notes = notes.filter(|note| is_doubt(note) == is_before);
     let limits = if is_before { Vec::new() } else { reading.limits() };
     let notes = notes.map(String::as_str).chain(limits);
     html! { <ul class={classes!("warnings", is_before.then_some("doubts"))}>{ for notes.map(|note| html! { <li>{ with_code(note) }</li> }) }</ul> }
@@ -124,9 +119,9 @@ impl Component for Database {
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let reading = Reading::from(ctx.props().initial.clone());
+        let reading = ctx.props().initial.clone();
         Self {
-            search: search(&reading),
+            search: DatabaseSearch::of_reading(&reading),
             slice: Some(next_slice(ctx)),
             reading,
             others: Vec::new(),
@@ -281,13 +276,13 @@ impl Database {
             self.others.retain(|other| other.configuration.system() != system);
             self.others.push(before);
         }
-        self.search = search(&self.reading);
+        self.search = DatabaseSearch::of_reading(&self.reading);
         self.slice = Some(next_slice(ctx));
         self.selected = None;
         self.story_starts = 0;
         ctx.props().run.clear();
         if let Some(history) = history() {
-            history.replace_state_with_url(&JsValue::NULL, "", Some(&address::write(&self.reading.configuration))).ok();
+            history.replace_state_with_url(&JsValue::NULL, "", Some(&address::write(&self.reading))).ok();
         }
     }
 

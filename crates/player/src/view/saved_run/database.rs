@@ -11,6 +11,8 @@ use crate::view::run_store::{Entry, RUNS_LIMIT, RunStore, new_id};
 /// A key of the local storage that changes with the database. That sends the other tabs a `storage` event.
 const CHANGED: &str = "replicarium-free-play-changed";
 const STORE: RunStore = RunStore::FREE_PLAY;
+/// Free play has one branch. A record whose last write was undone is stored with this number instead.
+const UNDONE: u32 = 0;
 
 /// The state of one address, which its unfinished saves share.
 pub(super) struct Shared {
@@ -64,15 +66,31 @@ impl Database for Records {
         STORE.forget(id).await.ok();
         announce_change();
     }
+
+    async fn mark_undone(&self, id: &str) {
+        let entries = STORE.list().await.unwrap_or_default();
+        if let Some(entry) = entries.into_iter().find(|entry| entry.id == id) {
+            // Without the mark, it only counts like any other record.
+            STORE.put(&Entry { branches: UNDONE, ..entry }, None).await.ok();
+        }
+    }
 }
 
-/// The records of other visits, newest first. Those beyond the limit are deleted.
+pub(super) fn is_undone(entry: &Entry) -> bool {
+    entry.branches == UNDONE && !entry.is_unreadable
+}
+
+/// The records of other visits, newest first, and then the undone ones. Those beyond the limit of their kind are deleted.
 pub(super) async fn others(shared: &Shared) -> Vec<Entry> {
     let mut entries = STORE.list().await.unwrap_or_default();
     entries.retain(|entry| !shared.saver.owns(&entry.id));
-    for old in entries.split_off(entries.len().min(RUNS_LIMIT)) {
-        Records.forget(&old.id).await;
+    let (mut undone, mut entries): (Vec<Entry>, Vec<Entry>) = entries.into_iter().partition(is_undone);
+    for kind in [&mut entries, &mut undone] {
+        for old in kind.split_off(kind.len().min(RUNS_LIMIT)) {
+            Records.forget(&old.id).await;
+        }
     }
+    entries.append(&mut undone);
     entries
 }
 

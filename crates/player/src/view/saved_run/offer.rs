@@ -1,4 +1,4 @@
-//! Offers the clusters of other visits. Computers are shared, so it shows no names or contents and opens none by itself.
+//! Offers the clusters of other visits. Computers are shared, so it shows no contents and opens none by itself.
 
 use std::rc::Rc;
 
@@ -7,7 +7,6 @@ use yew::prelude::*;
 
 use super::database::{self, Records, Shared};
 use crate::free_play::saved::Storage as _;
-use crate::free_play::saver::Database as _;
 use crate::view::run_store::Entry;
 
 /// Present once the visitor has closed the offer in this tab.
@@ -50,7 +49,7 @@ fn list(ctx: &Context<Offer>) {
 }
 
 fn label(entry: &Entry) -> String {
-    format!("{} ({})", entry.date(), entry.title)
+    format!("{} ({}{})", entry.date(), entry.title, if database::is_undone(entry) { ", undone" } else { "" })
 }
 
 impl Component for Offer {
@@ -88,10 +87,15 @@ impl Component for Offer {
                 self.outcome = None;
             }
             Message::Keep => self.is_confirming = false,
-            Message::Discard(id) => ctx.link().send_future(async move {
-                Records.forget(&id).await;
-                Message::Discarded(id)
-            }),
+            Message::Discard(id) => {
+                let opened = ctx.props().opened.clone();
+                ctx.link().send_future(async move {
+                    if shared.saver.discard(&id, &mut shared.tab.clone(), &Records).await {
+                        opened.emit(());
+                    }
+                    Message::Discarded(id)
+                });
+            }
             Message::Discarded(id) => {
                 self.show(self.entries.iter().filter(|entry| entry.id != id).cloned().collect());
                 self.outcome = Some("That cluster is discarded.");

@@ -105,6 +105,7 @@ pub(super) fn save(scenario: &Scenario, slot: usize, draft: &Draft) -> Option<&'
     let key = key(scenario, slot);
     if storage().is_some_and(|storage| storage.set_item(&key, &draft.to_json()).is_ok()) {
         UNSAVED.with_borrow_mut(|unsaved| unsaved.remove(&key));
+        crate::view::run_store::request_persistence();
         return None;
     }
     UNSAVED.with_borrow_mut(|unsaved| unsaved.insert(key, draft.clone()));
