@@ -82,10 +82,11 @@ fn slow_successes_without_a_fault_are_no_outage() {
 
 #[test]
 fn an_outage_that_began_before_the_first_bar_has_its_whole_length() {
-    let calls: Vec<String> =
+    let mut calls: Vec<String> =
         (0..50).map(|index| format!("{{ time = \"{} ms\", call = \"web\" }}", 100 * index)).collect();
+    calls.insert(10, r#"{ time = "950 ms", kill = "S1" }"#.to_owned());
     let text = format!(
-        r#"at = [{{ time = "950 ms", kill = "S1" }}, {}]
+        r#"at = [{}]
         clients = [{{ time_out = "300 ms" }}]
         services = [{{ name = "web", mode = "active-active", servers = ["S1"] }}]"#,
         calls.join(", ")
