@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::ReadTarget;
-use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time};
+use super::route::{Attempt, REFRESH_INTERVAL, Route, pick};
+use crate::sim::{CoordinatorId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 
 #[derive(Clone, Debug, Default)]
 struct DirectoryEntry {
@@ -17,6 +18,7 @@ struct DirectoryEntry {
     has_succeeded: bool,
     /// Whether the group is unmanaged. Its members are then fixed, and any of them may take a request.
     is_fixed: bool,
+    route: Option<Route>,
 }
 
 /// A client's cache of primaries and members, and the coordinator node that it asks next.
@@ -24,6 +26,8 @@ struct DirectoryEntry {
 pub(super) struct Directory {
     groups: BTreeMap<GroupId, DirectoryEntry>,
     neighbours: BTreeSet<ServerId>,
+    /// The server on which the client runs, if it belongs to an instance of a service.
+    home: Option<ServerId>,
     /// The servers that have failed a request, and have not recovered. Another member is asked while there is one.
     failed: BTreeSet<ServerId>,
     coordinators: u8,
@@ -35,10 +39,44 @@ impl Directory {
         Self {
             groups: BTreeMap::new(),
             neighbours: BTreeSet::new(),
+            home: None,
             failed: BTreeSet::new(),
             coordinators,
             next_coordinator: 0,
         }
+    }
+
+    /// The directory of a new client on a server. It knows only the groups that need no lookup.
+    pub(super) fn on_server(&self, server: ServerId) -> Self {
+        let unmanaged = self.groups.iter().filter(|(_, entry)| entry.is_fixed);
+        let groups = unmanaged.map(|(group, entry)| (*group, entry.clone())).collect();
+        Self { groups, home: Some(server), ..Self::new(self.coordinators) }
+    }
+
+    pub(super) fn set_coordinators(&mut self, count: u8) {
+        self.coordinators = count;
+    }
+
+    pub(super) fn set_route(&mut self, group: GroupId, queue_wait: Span) {
+        self.groups.entry(group).or_default().route.get_or_insert_default().queue_wait = queue_wait;
+    }
+
+    pub(super) fn route(&self, group: GroupId) -> Option<Route> {
+        self.groups.get(&group)?.route
+    }
+
+    /// The instance for the next attempt of a call, if all of them are active.
+    pub(super) fn instance(&mut self, group: GroupId, call: OperationId, last: Option<Attempt>) -> Option<ServerId> {
+        let entry = self.groups.get_mut(&group)?;
+        match last {
+            None => entry.route.as_mut()?.first(&entry.members),
+            Some(last) => Route::retry(&entry.members, call, last),
+        }
+    }
+
+    pub(super) fn needs_refresh(&self, group: GroupId, now: Time) -> bool {
+        let is_old = |at: Time| now.since(at) >= REFRESH_INTERVAL;
+        self.groups.get(&group).is_some_and(|entry| entry.route.is_some() && entry.asked_at.is_none_or(is_old))
     }
 
     pub(super) fn set_neighbours(&mut self, servers: BTreeSet<ServerId>) {
@@ -149,17 +187,14 @@ impl Directory {
     /// The server to ask. `turn` spreads requests over the members.
     pub(super) fn server(&self, group: GroupId, target: ReadTarget, turn: u64) -> Option<ServerId> {
         let entry = self.groups.get(&group)?;
-        let pick = |servers: &[ServerId]| {
-            let count = servers.len() as u64;
-            (count > 0).then(|| servers[usize::try_from(turn % count).unwrap_or(0)])
-        };
         match target {
             ReadTarget::Primary if !entry.is_fixed || entry.primary.is_some() => entry.primary,
-            ReadTarget::Primary | ReadTarget::Any => pick(&entry.members),
+            ReadTarget::Primary | ReadTarget::Any => pick(&entry.members, turn),
             ReadTarget::Nearest => {
                 let near: Vec<ServerId> =
                     entry.members.iter().copied().filter(|server| self.neighbours.contains(server)).collect();
-                pick(&near).or_else(|| pick(&entry.members))
+                let home = self.home.filter(|home| entry.members.contains(home));
+                home.or_else(|| pick(&near, turn)).or_else(|| pick(&entry.members, turn))
             }
         }
     }
@@ -183,6 +218,7 @@ impl Directory {
     /// node may keep naming a primary that is gone.
     pub(super) fn coordinator_to_ask(&mut self, group: GroupId, now: Time, again_after: Span) -> Option<CoordinatorId> {
         let entry = self.groups.entry(group).or_default();
+        let again_after = if entry.route.is_some() { again_after.min(REFRESH_INTERVAL) } else { again_after };
         let waits = entry.asked_at.is_some_and(|at| now.since(at) < again_after);
         if waits || entry.is_fixed || self.coordinators == 0 {
             return None;

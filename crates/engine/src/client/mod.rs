@@ -2,6 +2,7 @@
 
 mod context;
 mod directory;
+mod route;
 mod settings;
 mod text;
 mod workload;
@@ -13,16 +14,18 @@ pub use workload::{
     Arrivals, Generator, Planned, PlannedKind, Popularity, Size, WORKLOAD_FILES_LIMIT, Workload, workload_file_name,
 };
 
+use core::ops::Range;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use self::directory::Directory;
+use self::route::Attempt;
 use crate::notation::PERIOD_MIN;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Answer, ClientMessage, Copy, Request, Sibling, Timing, Version};
-use crate::sim::{ClientId, GroupId, NodeId, OperationId, ServerId, Span, Time};
+use crate::sim::{ClientId, GroupId, NodeId, OperationId, ServerId, Span, Time, ZoneId};
 
 /// How often a client with pending operations checks its timeouts, unless they are very short or very long.
 const TICK: Span = Span::from_millis(25);
@@ -55,6 +58,12 @@ pub enum Refusal {
     Restoring,
     /// The file to increment holds a text that is not a whole number.
     NotANumber,
+    /// The queue of a service's instance is full.
+    Overloaded,
+    /// A service could not read its file.
+    FileUnavailable,
+    /// The instance of a service stopped before its read had an answer.
+    InstanceStopped,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -98,6 +107,12 @@ pub(crate) enum ClientEffect {
         operation: OperationId,
         siblings: Arc<[Sibling]>,
     },
+    /// A call is about to end with this answer.
+    Answered {
+        operation: OperationId,
+        by: NodeId,
+        answer: Answer,
+    },
     End {
         operation: OperationId,
         outcome: Outcome,
@@ -112,6 +127,8 @@ struct Pending {
     asked_at: Option<Time>,
     /// The server that got the last attempt.
     asked: Option<ServerId>,
+    /// When that server got its first one.
+    asked_since: Time,
     /// How often it was sent since it was last known to have had no effect.
     attempts: u8,
     /// How often it was sent in total.
@@ -142,6 +159,32 @@ impl Client {
     /// Sets the cluster's timing. A client checks long timeouts as rarely as the coordinator does.
     pub(crate) fn with_timing(self, timing: Timing) -> Self {
         Self { tick: tick(&self.settings, timing.coordinator_unit().divided_by(2), timing.round_trip), ..self }
+    }
+
+    /// A new client with the same timeouts, for the instances of services on a server.
+    pub(crate) fn on_server(&self, server: ServerId, zone: ZoneId) -> Self {
+        Self {
+            id: self.id,
+            settings: ClientSettings { zone: Some(zone), ..self.settings.clone() },
+            directory: self.directory.on_server(server),
+            pending: BTreeMap::new(),
+            tick: self.tick,
+            ticking: false,
+        }
+    }
+
+    /// How late it may notice a timeout.
+    pub(crate) fn tick(&self) -> Span {
+        self.tick
+    }
+
+    pub(crate) fn set_coordinators(&mut self, count: u8) {
+        self.directory.set_coordinators(count);
+    }
+
+    /// Sends the calls to a service through a router. A call can wait so long in an instance's queue.
+    pub(crate) fn set_route(&mut self, group: GroupId, queue_wait: Span) {
+        self.directory.set_route(group, queue_wait);
     }
 
     /// Its id.
@@ -223,13 +266,24 @@ impl Client {
         target: Target,
         effects: &mut Vec<ClientEffect>,
     ) {
-        let deadline = now + self.settings.time_out;
+        self.start_until(now..now + self.settings.time_out, operation, request, target, effects);
+    }
+
+    pub(crate) fn start_until(
+        &mut self,
+        Range { start: now, end: deadline }: Range<Time>,
+        operation: OperationId,
+        request: Request,
+        target: Target,
+        effects: &mut Vec<ClientEffect>,
+    ) {
         let pending = Pending {
             request,
             target,
             deadline,
             asked_at: None,
             asked: None,
+            asked_since: now,
             attempts: 0,
             sendings: 0,
             corrupt: false,
@@ -256,6 +310,9 @@ impl Client {
                 if let (Answer::DiskFull, NodeId::Server(server)) = (&answer, from) {
                     self.directory.on_failure(server);
                 }
+                if self.is_late_call(now, operation) {
+                    return;
+                }
                 let is_redirect = matches!(answer, Answer::Redirect { .. });
                 self.on_answer(from, operation, sending, answer, effects);
                 if is_redirect {
@@ -277,7 +334,9 @@ impl Client {
         for operation in late {
             if let Some(pending) = self.pending.remove(&operation) {
                 // A timeout may mean that the primary has changed.
-                if let Target::Group(group, _) = pending.target {
+                if let Target::Group(group, _) = pending.target
+                    && self.directory.route(group).is_none()
+                {
                     self.directory.forget(group);
                     if let Some(server) = pending.asked.filter(|_| pending.sendings == 1) {
                         self.directory.on_failure(server);
@@ -288,6 +347,14 @@ impl Client {
         }
         self.drive(now, None, effects);
         self.keep_ticking(effects);
+    }
+
+    /// A visitor who has given up gets no answer, even before the timer notices that.
+    fn is_late_call(&self, now: Time, operation: OperationId) -> bool {
+        self.pending.get(&operation).is_some_and(|pending| {
+            now > pending.deadline
+                && matches!(pending.target, Target::Group(group, _) if self.directory.route(group).is_some())
+        })
     }
 
     fn on_answer(
@@ -308,7 +375,15 @@ impl Client {
                 effects.push(ClientEffect::Saw { operation, siblings });
                 outcome
             }
-            Answer::Served => Outcome::Served,
+            Answer::Served | Answer::ServedWith { .. } | Answer::FileUnavailable { .. } | Answer::Overloaded => {
+                let outcome = match answer {
+                    Answer::FileUnavailable { .. } => Outcome::Refused(Refusal::FileUnavailable),
+                    Answer::Overloaded => Outcome::Refused(Refusal::Overloaded),
+                    _ => Outcome::Served,
+                };
+                effects.push(ClientEffect::Answered { operation, by: from, answer });
+                outcome
+            }
             Answer::NotConfirmed => Outcome::Unknown,
             Answer::SteppedDown => pending.refused(Refusal::SteppedDown),
             Answer::TooFewInSync => pending.refused(Refusal::TooFewInSync),
@@ -375,6 +450,18 @@ impl Client {
         let repeated = pending.attempts > 0;
         let (server, group, lookup) = match pending.target {
             Target::Server(server) => (Some(server), None, None),
+            Target::Group(group, read_target) if self.directory.route(group).is_some() => {
+                let patience = self.directory.route(group).unwrap_or_default().queue_wait + settings.attempt_time_out;
+                let may_be_queued = repeated && now.since(pending.asked_since) < patience;
+                let last = pending.asked.map(|server| Attempt { server, may_be_queued });
+                let server = if read_target == ReadTarget::Primary {
+                    self.directory.taken_for_primary(group)
+                } else {
+                    self.directory.instance(group, operation, last)
+                };
+                let is_unsure = server.is_none() || last.is_some() || self.directory.needs_refresh(group, now);
+                (server, Some(group), is_unsure.then_some(group))
+            }
             Target::Group(group, read_target) => {
                 if repeated {
                     self.directory.on_no_answer(group);
@@ -397,7 +484,9 @@ impl Client {
         };
         let Some(server) = server else { return lookup };
         pending.asked_at = Some(now);
-        pending.asked = Some(server);
+        if pending.asked.replace(server) != Some(server) {
+            pending.asked_since = now;
+        }
         pending.attempts = pending.attempts.saturating_add(1);
         pending.sendings += 1;
         if repeated && pending.is_change() {

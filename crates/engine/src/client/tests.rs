@@ -73,7 +73,10 @@ impl Harness {
                 }
                 ClientEffect::Retried { attempt, .. } => self.retries.push(attempt),
                 ClientEffect::End { outcome, .. } => self.outcome = Some((self.now, outcome)),
-                ClientEffect::Send { .. } | ClientEffect::SetTimer { .. } | ClientEffect::Saw { .. } => {}
+                ClientEffect::Send { .. }
+                | ClientEffect::SetTimer { .. }
+                | ClientEffect::Saw { .. }
+                | ClientEffect::Answered { .. } => {}
             }
         }
     }

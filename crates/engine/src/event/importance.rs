@@ -78,6 +78,10 @@ impl Event {
             | EventKind::RemovalWaits { .. }
             | EventKind::RemovalWaitsForService { .. }
             | EventKind::CopiesPlaced { .. }
+            | EventKind::InstancesPlaced { .. }
+            | EventKind::ServiceChanged { .. }
+            | EventKind::ServiceRemoved { .. }
+            | EventKind::TrafficChanged { .. }
             | EventKind::FileRecreated { .. }
             | EventKind::ServerRemoved { .. }
             | EventKind::ServerRestarted { .. }

@@ -521,4 +521,35 @@ pub enum EventKind {
         backup: String,
         files: Vec<FileId>,
     },
+    /// A service should run on these servers from now on.
+    InstancesPlaced {
+        file: FileId,
+        servers: Vec<ServerId>,
+    },
+    ServiceChanged {
+        file: FileId,
+        /// The new options, in words.
+        options: String,
+    },
+    ServiceRemoved {
+        file: FileId,
+    },
+    TrafficChanged {
+        file: FileId,
+        calls_per_second: u32,
+    },
+}
+
+impl EventKind {
+    /// Whether it begins or ends a read that an instance of a service makes for a call. That is no client's request.
+    #[must_use]
+    pub fn is_read_of_instance(&self) -> bool {
+        matches!(
+            self,
+            Self::OperationStarted { client: NodeId::Server(_), .. }
+                | Self::OperationFound { client: NodeId::Server(_), .. }
+                | Self::OperationRefused { client: NodeId::Server(_), .. }
+                | Self::OperationUnknown { client: NodeId::Server(_), .. }
+        )
+    }
 }

@@ -455,7 +455,22 @@ texts! { names:
         format!("{server} can't leave until another server joins or returns, because a write needs {needed} servers.");
     EventKind::RemovalWaitsForService { server, service } =>
         format!("{server} can't leave yet"),
-        format!("{server} has the last running instance of {service}, so it stays until another one runs. A service does not move to other servers.");
+        format!("{server} has the last running instance of {service}, so it stays until another one runs.");
+    EventKind::InstancesPlaced { file, servers } =>
+        format!("wants {}", counted(servers.len() as u64, "instance")),
+        format!("The service {} should run on {}.", names(*file), listed(servers));
+    EventKind::ServiceChanged { file, options } =>
+        "service changes".to_owned(),
+        format!("The service {} now {options}.", names(*file));
+    EventKind::ServiceRemoved { file } =>
+        "service removed".to_owned(),
+        format!("The service {} was removed.", names(*file));
+    EventKind::TrafficChanged { file, calls_per_second: 0 } =>
+        "traffic ends".to_owned(),
+        format!("The traffic to {} stops.", names(*file));
+    EventKind::TrafficChanged { file, calls_per_second } =>
+        "traffic changes".to_owned(),
+        format!("{} now gets {} per second.", names(*file), counted(u64::from(*calls_per_second), "call"));
     EventKind::BackupIncomplete { backup, files } =>
         "backup incomplete".to_owned(),
         format!(

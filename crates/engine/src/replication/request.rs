@@ -59,6 +59,20 @@ pub enum Answer {
     },
     /// Every value of the file that no other one replaces, oldest first.
     Siblings(Arc<[Sibling]>),
+    /// A service answered with the file that it has read.
+    ServedWith {
+        /// The instance's read.
+        read: OperationId,
+        /// What that found.
+        copy: Copy,
+    },
+    /// A service could not read its file.
+    FileUnavailable {
+        /// The instance's read.
+        read: OperationId,
+    },
+    /// The queue of a service's instance is full; nothing was done.
+    Overloaded,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -144,7 +158,9 @@ impl Payload for ClientMessage {
     fn size_bytes(&self) -> u64 {
         match (self, self.request()) {
             (_, Some((.., Request::Change { change, .. }))) => change.size_bytes(),
-            (Self::Answer { answer: Answer::Found(Some(copy)), .. }, _) => copy.size_bytes(),
+            (Self::Answer { answer: Answer::Found(Some(copy)) | Answer::ServedWith { copy, .. }, .. }, _) => {
+                copy.size_bytes()
+            }
             (Self::Answer { answer: Answer::Siblings(all), .. }, _) => {
                 all.iter().map(|one| one.copy.size_bytes()).sum()
             }
@@ -178,6 +194,7 @@ impl Answer {
         match self {
             Self::Done { version } => Some(*version),
             Self::Found(copy) => copy.as_ref().map(|copy| copy.version),
+            Self::ServedWith { copy, .. } => Some(copy.version),
             Self::Siblings(all) => all.last().map(|newest| newest.copy.version),
             Self::Redirect { .. }
             | Self::NotPrimary
@@ -186,6 +203,8 @@ impl Answer {
             | Self::DiskFull
             | Self::Corrupt
             | Self::NotConfirmed
+            | Self::FileUnavailable { .. }
+            | Self::Overloaded
             | Self::Served => None,
         }
     }

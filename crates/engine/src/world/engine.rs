@@ -64,8 +64,8 @@ impl World {
             backups: Backups::default(),
             workload_files: Arc::default(),
         };
-        world.place_coordinators();
         let settings = Arc::clone(&world.cluster.settings);
+        world.place_coordinators(&(1..).map(ServerId).zip(settings.servers.iter().copied()).collect::<Vec<_>>());
         for (id, zone) in (1..).map(ServerId).zip(&settings.servers) {
             world.place_server(id, *zone);
         }
@@ -79,10 +79,8 @@ impl World {
         world
     }
 
-    fn place_coordinators(&mut self) {
+    pub(super) fn place_coordinators(&mut self, servers: &[(ServerId, ZoneId)]) {
         let settings = Arc::clone(&self.cluster.settings);
-        let servers: Vec<(ServerId, ZoneId)> =
-            (1..).map(ServerId).zip(&settings.servers).map(|(id, zone)| (id, *zone)).collect();
         for number in 1..=settings.coordinators {
             let id = CoordinatorId(number);
             let policy = settings.policy;
@@ -169,6 +167,11 @@ impl World {
             }
             Due::MembersChanged { server, group } => self.on_members_changed(server, group),
             Due::ReplaceKilled { server, incarnation } => self.replace_killed(server, incarnation),
+            Due::ReplaceInstances { server, incarnation } => self.replace_instances(server, incarnation),
+            Due::Loopback { server, incarnation, delivery } => self.on_loopback(server, incarnation, *delivery),
+            Due::CallServed { server, incarnation, service } => self.on_call_served(server, incarnation, service),
+            Due::ReaderTimer { server, incarnation } => self.on_reader_timer(server, incarnation),
+            Due::Traffic(service) => self.on_traffic(service),
             Due::ClientTimer(client) => self.with_client(client, Client::on_timer),
             Due::Workload(client) => self.on_workload(client),
             Due::BackupJob { backup, job } => self.on_backup_job(backup, job),

@@ -37,10 +37,11 @@ pub use crate::replication::CopyCount;
 pub use backups::recovery::Recovery;
 pub use backups::settings::{BackupPlace, BackupSettings};
 pub use backups::view::{BackupStatus, BackupView};
-pub use command::error::CONTENTS_LIMIT_BYTES;
+pub use command::error::{CALLS_PER_SECOND_LIMIT, CONTENTS_LIMIT_BYTES, QUEUE_LIMIT, SERVICES_LIMIT};
 pub use command::error::{
     CLOCK_OFFSET_LIMIT_US, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT,
 };
+pub use command::services::ServiceOption;
 pub use command::{Command, FileRequest, FirstCopies, Placement, ReadFrom};
 pub use engine::World;
 pub use membership::advice::{Advice, Blocker, Intervention, TakeoverRisk};
@@ -53,6 +54,7 @@ pub use view::consensus::{ConsensusServerView, ConsensusView, LogEntryView};
 pub use view::file::{FileDescription, HolderView, SpreadView};
 pub use view::ripple::{Ripple, RippleStep};
 pub use view::server_state::WindowView;
+pub use view::service::{CallView, ServiceDescription};
 pub use view::types::{
     ClientView, CoordinatorNodeView, CoordinatorView, CopyView, Duty, GroupRoleView, GroupView, InstanceView, LinkView,
     MessageView, OperationView, OutcomeView, Role, ServerView, ServiceView, Traffic, View, WaitingView,

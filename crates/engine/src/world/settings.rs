@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use super::command::Placement;
 use crate::client::ClientSettings;
 use crate::replication::{
-    GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings, Timing, interpreter,
+    ControlPolicy, Detector, GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings, Timing,
+    interpreter,
 };
 use crate::sim::{Latency, NetworkSettings, ServerId, Span, ZoneId};
 
@@ -153,6 +154,25 @@ impl WorldSettings {
     pub fn patience(&self) -> Span {
         let timing = self.timing();
         self.protocols_in_use().map(|protocol| protocol.patience_at(&self.policy, timing)).max().unwrap_or(Span::ZERO)
+    }
+
+    /// How long the coordinator may take to suspect a server that has stopped.
+    pub(crate) fn detection_time(&self) -> Span {
+        let ControlPolicy { heartbeat_every, detector, .. } = self.policy.control;
+        let suspicion = match detector {
+            Detector::TimeOut { after } => after,
+            Detector::PhiAccrual { deviation_min, pause_accepted, .. } => {
+                pause_accepted + deviation_min.max(heartbeat_every).times(10)
+            }
+        };
+        suspicion + heartbeat_every.times(2)
+    }
+
+    /// The timeouts that may expire before a failed leader is replaced.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn failover_time(&self) -> Span {
+        self.detection_time() + self.policy.control.read_lease.unwrap_or(Span::ZERO) + self.patience()
     }
 
     /// The unit of the timers that have no setting of their own.

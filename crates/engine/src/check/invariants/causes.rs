@@ -97,8 +97,11 @@ impl Causes {
     /// Whether a primary may hand over now, because it is leaving or because the group may move.
     fn may_hand_over(&self, world: &impl Oracle, group: GroupId, primary: ServerId) -> bool {
         let spec = world.group_spec(group);
-        let may_move = spec
-            .is_some_and(|spec| matches!(spec.placement, GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)));
+        let may_move = spec.is_some_and(|spec| match &spec.placement {
+            GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_) => true,
+            GroupPlacement::Fixed(servers) => !servers.contains(&primary),
+            GroupPlacement::Everyone => false,
+        });
         self.leaving.contains(&primary) || (may_move && !self.missed.contains(&primary))
     }
 

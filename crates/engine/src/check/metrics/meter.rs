@@ -150,6 +150,10 @@ impl Meter {
             EventKind::UpdateOnDisk { server, group, epoch, index, .. } => {
                 self.lag(*group).on_disk(at, *server, *epoch, *index);
             }
+            EventKind::OperationFound { corrupt, client: NodeId::Server(_), .. } => {
+                self.corrupt_reads += u64::from(*corrupt);
+            }
+            kind if kind.is_read_of_instance() => {}
             EventKind::OperationStarted { operation, client, kind, .. } => {
                 self.recorder(*kind).on_started(at, *client, *operation);
                 self.outages.on_started(at, *operation);

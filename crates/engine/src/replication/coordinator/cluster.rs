@@ -141,6 +141,10 @@ impl<'a> Cluster<'a> {
         }
     }
 
+    pub fn is_removed_service(self, group: GroupId) -> bool {
+        self.configuration.health_checked.contains(&group) && self.instances(group).is_empty()
+    }
+
     /// The servers that the ring assigns to a group, in ring order.
     pub fn on_ring(self, group: GroupId) -> &'a [ServerId] {
         self.placer.on_ring(group)

@@ -28,6 +28,8 @@ pub(super) struct Configuration {
     pub(super) ring: RingSettings,
     pub(super) servers: BTreeMap<ServerId, ServerConfig>,
     pub(super) groups: BTreeMap<GroupId, GroupSpec>,
+    /// The services whose router gets only the instances that are not suspected.
+    pub(super) health_checked: BTreeSet<GroupId>,
 }
 
 impl Configuration {

@@ -129,7 +129,8 @@ impl Coordinator {
     ) -> Self {
         let servers = servers.into_iter().map(|(server, zone)| (server, ServerConfig::new(zone))).collect();
         let timing = Timing::of_heartbeats(policy.control.heartbeat_every);
-        let configuration = Configuration { policy, timing, ring, servers, groups: BTreeMap::new() };
+        let configuration =
+            Configuration { policy, timing, ring, servers, groups: BTreeMap::new(), health_checked: BTreeSet::new() };
         let node = Self {
             configuration,
             consensus: Consensus::new(id, node_count),
@@ -298,7 +299,12 @@ impl Coordinator {
         self.with_controller(out, |controller, configuration, _| controller.add_group(configuration, now, group));
     }
 
-    /// Other servers should hold an adjustable group.
+    /// From now on, clients are told only of those instances of a service that are not suspected.
+    pub(crate) fn check_health(&mut self, group: GroupId) {
+        self.configuration.health_checked.insert(group);
+    }
+
+    /// Other servers should hold an adjustable group, or run a service. A service without any is removed.
     pub(crate) fn change_group(&mut self, now: Time, group: GroupId, spec: GroupSpec, out: &mut CoordinatorOut) {
         self.configuration.groups.insert(group, spec);
         self.manage(now, out, |manager, cluster, out| {
@@ -608,7 +614,13 @@ impl Coordinator {
     fn notify_client(&self, client: NodeId, group: GroupId, out: &mut CoordinatorOut) {
         let membership = self.membership(group);
         let primary = if self.is_electing(group) { None } else { membership.and_then(|membership| membership.primary) };
-        let members = membership.map(|membership| membership.in_sync.iter().copied().collect()).unwrap_or_default();
+        let mut members: Vec<ServerId> =
+            membership.map(|membership| membership.in_sync.iter().copied().collect()).unwrap_or_default();
+        let is_heard = |server: &ServerId| self.suspects().all(|suspect| suspect != *server);
+        // If all are suspected, the fault may be in the coordinator's own links.
+        if self.configuration.health_checked.contains(&group) && members.iter().any(is_heard) {
+            members.retain(is_heard);
+        }
         let message = ClientMessage::PrimaryIs { group, primary, reader: self.reader(group), members };
         out.effects.push(CoordinatorEffect::Answer { client, message });
     }

@@ -22,7 +22,9 @@ pub fn load_protocols() {
 impl ProtocolKind {
     /// Whether a world can run it now.
     pub(crate) fn is_loaded(self) -> bool {
-        !IS_SPLIT || matches!(self, Self::PrimaryReplica(()) | Self::OneCopy(())) || ANY_PROTOCOL.get().is_some()
+        !IS_SPLIT
+            || matches!(self, Self::PrimaryReplica(()) | Self::OneCopy(()) | Self::Service(_))
+            || ANY_PROTOCOL.get().is_some()
     }
 }
 
@@ -35,6 +37,7 @@ impl Instance {
         match self {
             Self::PrimaryReplica(member) => member.step(step),
             Self::OneCopy(member) => member.step(step),
+            Self::Service(member) => member.step(step),
             _ => {
                 let any_protocol = ANY_PROTOCOL.get().expect("the part with the protocols must be loaded first");
                 any_protocol(self, step);

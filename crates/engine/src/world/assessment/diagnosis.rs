@@ -22,7 +22,9 @@ impl Assessor<'_> {
         let is_overdue = |operation: &Operation| {
             let client = self.cluster.settings.clients.get(usize::from(operation.client.0).wrapping_sub(1));
             let attempt = client.map_or(Span::ZERO, |client| client.attempt_time_out);
-            operation.ended.is_none() && self.now.since(operation.started) > attempt.clamp(OVERDUE_MIN, OVERDUE_LIMIT)
+            operation.ended.is_none()
+                && operation.instance.is_none()
+                && self.now.since(operation.started) > attempt.clamp(OVERDUE_MIN, OVERDUE_LIMIT)
         };
         let (id, operation) =
             self.requests.operations().iter().find(|(_, found)| found.file == file && is_overdue(found))?;
@@ -44,6 +46,13 @@ impl Assessor<'_> {
         }
         if *outcome == Outcome::Refused(Refusal::NotANumber) {
             return say!["an increment needs a whole number, such as 12, but the file ", ("holds", "held"), " text"];
+        }
+        if *outcome == Outcome::Refused(Refusal::InstanceStopped) {
+            return say!["the service's instance stopped"];
+        }
+        let is_call = operation.kind == OperationKind::Call;
+        if is_call && let Some(why) = self.diagnose_call(operation, outcome) {
+            return why;
         }
         let group = self.cluster.catalogue.group(operation.file).unwrap_or(MAIN_GROUP);
         let trail = &operation.trail;
@@ -83,7 +92,7 @@ impl Assessor<'_> {
         let is_write = matches!(operation.kind, OperationKind::Write | OperationKind::Delete);
         let inquiry = Inquiry { operation: Some(id), file: operation.file, is_write };
         let waits = self.handler(operation).and_then(|server| self.wait_of(server, group, inquiry));
-        let needs_leader = is_write || operation.asks_primary || operation.kind == OperationKind::Call;
+        let needs_leader = is_write || operation.asks_primary || (is_call && !self.cluster.shares_load(group));
         if needs_leader && let Some(shortage) = self.cluster.votes(group).and_then(Votes::shortage) {
             shortage
         } else if let Some(wait) = furthest(waits, reported) {
@@ -137,7 +146,7 @@ impl Assessor<'_> {
     }
 
     fn missed_answer(&self, operation: &Operation, server: ServerId) -> Statement {
-        let client = NodeId::Client(operation.client);
+        let client = operation.sender();
         match (self.cut(server.into(), client), self.cut(client, server.into())) {
             (Some(_), Some(cut)) | (Some(cut), None) => say![cut],
             (None, _) => say!["the answer from ", Claim::Answered(server), (" does", " did"), " not arrive in time"],
@@ -146,7 +155,7 @@ impl Assessor<'_> {
 
     /// Describes what happened to the client's last request.
     fn last_attempt(&self, group: GroupId, operation: &Operation) -> Statement {
-        let client = NodeId::Client(operation.client);
+        let client = operation.sender();
         let trail = &operation.trail;
         let asked_leader = trail.asked.is_some_and(|asked| {
             self.cluster.answering(group, false).contains(&asked) || self.cluster.reader(group) == Some(asked)
@@ -206,8 +215,9 @@ impl Assessor<'_> {
                 role
             ]);
         }
-        let cut = Claim::CutFromCoordinator(NodeId::Client(operation.client));
-        (!self.cluster.reaches_coordinator(operation.client)).then(|| say![cut, " to look up the ", role])
+        let sender = operation.sender();
+        let is_cut = self.cluster.coordinators.running().all(|node| self.cluster.is_cut(sender, node.into()));
+        is_cut.then(|| say![Claim::CutFromCoordinator(sender), " to look up the ", role])
     }
 
     fn stopped(&self, server: ServerId) -> Option<Claim> {
@@ -220,7 +230,7 @@ impl Assessor<'_> {
     }
 
     /// Why a group that needs a leader has no working one.
-    fn missing_leader(&self, group: GroupId) -> Option<Statement> {
+    pub(super) fn missing_leader(&self, group: GroupId) -> Option<Statement> {
         let (roles, status) = self.cluster.description(group).roles().zip(self.cluster.group_status(group))?;
         if let Some(shortage) = self.cluster.votes(group).and_then(Votes::shortage) {
             return Some(shortage);

@@ -14,6 +14,7 @@ mod newer;
 pub(crate) mod quorums;
 pub(crate) mod reach;
 mod retries;
+mod service;
 mod single_log;
 mod sites;
 mod values;

@@ -9,6 +9,7 @@ mod idleness;
 pub(crate) mod leaders;
 mod protocols;
 mod servers;
+mod services;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,6 +21,7 @@ use super::state::clients::Clients;
 use super::state::coordinators::Coordinators;
 use super::state::forcings::Forcings;
 use super::state::servers::Servers;
+use super::state::services::Services;
 use crate::sim::{Streams, ZoneId};
 
 #[derive(Clone, Debug)]
@@ -30,6 +32,7 @@ pub(crate) struct ClusterState {
     pub coordinators: Coordinators,
     pub clients: Clients,
     pub catalogue: Catalogue,
+    pub services: Services,
     /// No server starts in these zones.
     pub zones_without_power: BTreeSet<ZoneId>,
     pub forcings: Forcings,
@@ -45,6 +48,7 @@ impl ClusterState {
             coordinators: Coordinators::default(),
             clients: Clients::default(),
             catalogue: Catalogue::default(),
+            services: Services::default(),
             zones_without_power: BTreeSet::new(),
             forcings: Forcings::default(),
         }

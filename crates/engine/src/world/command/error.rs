@@ -26,6 +26,18 @@ pub const CLOCK_OFFSET_LIMIT_US: i64 = 3_600_000_000;
 /// The maximum workload rate, in hundredths of an operation per second: 10,000 per second.
 pub const WORKLOAD_RATE_LIMIT_HUNDREDTHS: u32 = 1_000_000;
 
+/// The maximum number of services at a time.
+pub const SERVICES_LIMIT: usize = 20;
+
+/// The maximum number of services in a run, including those that were removed.
+pub(crate) const SERVICES_IN_RUN_LIMIT: usize = 1_000;
+
+/// The maximum traffic to a service, and the maximum capacity of an instance, in calls per second.
+pub const CALLS_PER_SECOND_LIMIT: u32 = 10_000;
+
+/// The maximum number of calls that can wait at an instance.
+pub const QUEUE_LIMIT: u16 = 1_000;
+
 /// The maximum total size of the contents that commands, workloads and bit rot create in a run: 256 MiB.
 pub const CONTENTS_LIMIT_BYTES: u64 = 256 * 1024 * 1024;
 
@@ -69,7 +81,7 @@ pub enum CommandError {
     CoordinatorUp(CoordinatorId),
     #[error("{0} is already down")]
     CoordinatorDown(CoordinatorId),
-    #[error("there is no service named {0}")]
+    #[error("there is no service named {0}; add it first, or check the name")]
     NoSuchService(String),
     #[error("{0} is a service, not a file")]
     IsAService(String),
@@ -190,6 +202,34 @@ pub enum CommandError {
     NoInstance { server: ServerId, service: String },
     #[error("a majority of the voters of {0} is running, and a takeover would split them; promote a voter instead")]
     HasMajority(String),
+    #[error("{0} is already the name of a file or a service; choose another name")]
+    NameTaken(String),
+    #[error("a service's name must have 1 to {FILE_NAME_LIMIT} characters and no control characters")]
+    BadServiceName,
+    #[error("a service can't read {0}, because there is no such file; write it first")]
+    NoFileToRead(String),
+    #[error(
+        "a cluster can have {SERVICES_LIMIT} services at a time, and {SERVICES_IN_RUN_LIMIT} in a run; remove one, or start a new run"
+    )]
+    TooManyServices,
+    #[error("a service needs at least one instance; to stop it, remove the service")]
+    NoInstances,
+    #[error(
+        "{instances} instances need {instances} servers, and the cluster has {servers}; add a server, or ask for fewer"
+    )]
+    TooManyInstances { instances: usize, servers: usize },
+    #[error("a service's servers must all differ, and be no more than its instances; name fewer")]
+    BadInstanceServers,
+    #[error("{server} already runs an instance of {service}; name another server")]
+    HasInstance { server: ServerId, service: String },
+    #[error("a service's mode must be active-standby or active-active")]
+    BadMode,
+    #[error("a capacity must be 1 to {CALLS_PER_SECOND_LIMIT} calls per second, not {0}")]
+    BadCapacity(u32),
+    #[error("a queue must hold 0 to {QUEUE_LIMIT} calls, not {0}")]
+    BadQueue(u16),
+    #[error("traffic must be 0 to {CALLS_PER_SECOND_LIMIT} calls per second, not {0}")]
+    BadTraffic(u32),
 }
 
 /// Lists a protocol's changeable settings, as a suffix for the error about an unknown one.
@@ -203,4 +243,9 @@ fn instead(protocol: ProtocolKind) -> String {
 
 pub(crate) fn check_slow_factor(factor: u16) -> Result<(), CommandError> {
     if (1..=SLOW_FACTOR_LIMIT).contains(&factor) { Ok(()) } else { Err(CommandError::BadSlowFactor(factor)) }
+}
+
+/// Whether a file or a service may have this name.
+pub(crate) fn is_valid_name(name: &str) -> bool {
+    name.chars().count() <= FILE_NAME_LIMIT && !name.trim().is_empty() && !name.chars().any(char::is_control)
 }

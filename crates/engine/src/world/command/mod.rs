@@ -1,12 +1,14 @@
 //! What a person, a scenario or a test can do to a world.
 
 pub(crate) mod error;
+pub(crate) mod services;
 mod targets;
 
 use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize};
 
+use self::services::ServiceOption;
 use super::random_fault::RandomFault;
 use crate::event::{BackupAction, Direction};
 use crate::replication::{CopyCount, Edit, OperationOptions, PolicyChange};
@@ -397,9 +399,62 @@ pub enum Command {
         /// The server.
         server: ServerId,
     },
+    /// Adds a service. The cluster places its instances, moves them off leaving servers, and replaces killed ones.
+    AddService {
+        /// Its name, by which clients call it.
+        service: String,
+        /// How many instances it has, each on a server of its own.
+        instances: u8,
+        /// The servers of its first instances. The cluster chooses the others.
+        servers: Vec<ServerId>,
+        /// The options that differ from their defaults.
+        options: Vec<ServiceOption>,
+    },
+    /// Removes a service. Its traffic stops, and the calls that it has not answered fail.
+    RemoveService {
+        /// The name of the service.
+        service: String,
+    },
+    /// Sets how many instances a service has. From then on the cluster places them, even if their servers were listed.
+    SetInstances {
+        /// The name of the service.
+        service: String,
+        /// The new number.
+        instances: u8,
+        /// The server that gains an instance, or that loses the one it has. If the number stays the same, one moves.
+        server: Option<ServerId>,
+    },
+    /// Changes options of a service, on all instances at the same moment.
+    SetService {
+        /// The name of the service.
+        service: String,
+        /// The options to change.
+        options: Vec<ServiceOption>,
+    },
+    /// Starts, changes or stops a steady stream of calls from the first client.
+    SetTraffic {
+        /// The name of the service.
+        service: String,
+        /// The new rate. With 0 the stream stops.
+        calls_per_second: u32,
+    },
 }
 
 impl Command {
+    /// The service that it adds, changes, removes or calls.
+    #[must_use]
+    pub fn service(&self) -> Option<&str> {
+        match self {
+            Self::Call { service }
+            | Self::AddService { service, .. }
+            | Self::RemoveService { service }
+            | Self::SetInstances { service, .. }
+            | Self::SetService { service, .. }
+            | Self::SetTraffic { service, .. } => Some(service),
+            _ => None,
+        }
+    }
+
     /// The command without its client, server and options. A merge or an edit becomes a write of what it adds.
     #[must_use]
     pub fn plain(&self) -> Cow<'_, Self> {

@@ -43,6 +43,11 @@ impl Command {
             | Self::ZoneReturn { .. }
             | Self::RestartCoordinator { .. }
             | Self::Call { .. }
+            | Self::AddService { .. }
+            | Self::RemoveService { .. }
+            | Self::SetInstances { .. }
+            | Self::SetService { .. }
+            | Self::SetTraffic { .. }
             | Self::Promote { .. }
             | Self::TakeOver { .. }
             | Self::ForceConfiguration { .. }
@@ -90,6 +95,11 @@ impl Command {
             | Self::ZoneReturn { .. }
             | Self::RestartCoordinator { .. }
             | Self::Call { .. }
+            | Self::AddService { .. }
+            | Self::RemoveService { .. }
+            | Self::SetInstances { .. }
+            | Self::SetService { .. }
+            | Self::SetTraffic { .. }
             | Self::Promote { .. }
             | Self::TakeOver { .. }
             | Self::ForceConfiguration { .. }
@@ -172,6 +182,11 @@ impl Command {
             | Self::Write { .. }
             | Self::Delete { .. }
             | Self::Call { .. }
+            | Self::AddService { .. }
+            | Self::RemoveService { .. }
+            | Self::SetInstances { .. }
+            | Self::SetService { .. }
+            | Self::SetTraffic { .. }
             | Self::AddServer { .. }
             | Self::HealAll
             | Self::SetPolicy { .. }

@@ -17,9 +17,11 @@
 
 pub(crate) mod reader;
 pub(crate) mod rows;
+pub(crate) mod services;
 
 pub use super::assessment::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};
 pub use super::assessment::quorums::QuorumEvidence;
 pub use super::assessment::verdict::Verdict;
 pub use super::cluster::leaders::Votes;
 pub use rows::{Ledger, LedgerRow};
+pub use services::{ROUTER_ASSUMPTION, ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint};

@@ -5,6 +5,7 @@ use core::fmt;
 use crate::replication::CopyCount;
 use crate::sim::{CoordinatorId, DiskCondition, ServerId};
 use crate::world::command::Command;
+use crate::world::command::services::ServiceOption;
 
 /// What a file lacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,13 +27,19 @@ pub enum Blocker {
     NoQuorum(usize),
     /// The servers that a read can reach are too few, or lack some of its acknowledged data.
     Unreadable,
+    /// No instance of a service takes calls.
+    NoInstance,
+    /// A service gets more calls than its active instances can serve.
+    Overloaded,
+    /// A service depends on its only instance, or on the only copy of its file.
+    NoRedundancy,
 }
 
 impl Blocker {
     /// Whether requests may fail meanwhile. Otherwise only a change of the copies waits.
     #[must_use]
     pub fn stops_requests(self) -> bool {
-        !matches!(self, Self::MissingCopy | Self::SurplusCopy(_))
+        !matches!(self, Self::MissingCopy | Self::SurplusCopy(_) | Self::NoRedundancy)
     }
 }
 
@@ -69,6 +76,11 @@ pub enum Intervention {
     RemoveFull(ServerId),
     /// A killed server starts again with an empty disk. Its removal would cost a service an instance for good.
     RestartKilled(ServerId),
+    /// Both have an instance of a service, and one is enough.
+    RestartEither(ServerId, ServerId),
+    RaiseInstances(u8),
+    /// A service becomes active–active.
+    ShareLoad,
 }
 
 /// Why a file makes no progress by itself, and the least risky next step. It is displayed as two or three sentences.
@@ -93,7 +105,15 @@ impl Advice {
             Intervention::RestartCoordinator(node) => Command::RestartCoordinator { node },
             Intervention::RestoreLinks => Command::HealAll,
             Intervention::Resume(server) => Command::Resume { server },
-            Intervention::Restart(server) | Intervention::RestartKilled(server) => Command::Restart { server },
+            Intervention::Restart(server)
+            | Intervention::RestartKilled(server)
+            | Intervention::RestartEither(server, _) => Command::Restart { server },
+            Intervention::RaiseInstances(instances) => {
+                Command::SetInstances { service: self.file.clone(), instances, server: None }
+            }
+            Intervention::ShareLoad => {
+                Command::SetService { service: self.file.clone(), options: vec![ServiceOption::active_active()] }
+            }
             Intervention::RepairDisk(server) => Command::SetDisk { server, condition: DiskCondition::default() },
             Intervention::AddServer => Command::AddServer { zone: None },
             Intervention::RemoveKilled(server) | Intervention::RemoveFull(server) => Command::RemoveServer { server },
@@ -106,6 +126,14 @@ impl Advice {
             Intervention::Promote(server, _) | Intervention::ForceConfiguration(server, _) => {
                 Command::TakeOver { file: self.file.clone(), server }
             }
+        }
+    }
+
+    /// The action, with the name of the file that gets more copies.
+    pub(crate) fn instruction(&self) -> String {
+        match self.intervention {
+            Intervention::RaiseCopies(count) => format!("Keep {count} copies of {}", self.file),
+            other => other.to_string(),
         }
     }
 
@@ -123,6 +151,9 @@ impl Advice {
             Blocker::BlockedReplica if self.blocks_writes => format!("Writes to {file} wait"),
             Blocker::BlockedReplica => format!("The replication of {file} waits"),
             Blocker::OnlyInLog => format!("The repair of {file} waits"),
+            Blocker::NoInstance => format!("Calls to {file} wait"),
+            Blocker::Overloaded => return format!("{file} has too little capacity."),
+            Blocker::NoRedundancy => return format!("{file} depends on one server."),
         };
         let awaited = match self.intervention {
             Intervention::RestartCoordinator(_) => "the coordinator".to_owned(),
@@ -137,6 +168,8 @@ impl Advice {
             Intervention::RemoveKilled(server) | Intervention::RestartKilled(server) => {
                 format!("{server}, which was killed")
             }
+            Intervention::RestartEither(one, other) => format!("{one} or {other}"),
+            Intervention::RaiseInstances(_) | Intervention::ShareLoad => "another instance".to_owned(),
             Intervention::RaiseCopies(_) => "a new copy, which is made from the log".to_owned(),
             Intervention::Promote(server, risk) | Intervention::ForceConfiguration(server, risk) => {
                 format!("an operator. {}", risk.sentence(server))
@@ -173,6 +206,9 @@ impl fmt::Display for Intervention {
             Self::RestoreLinks => write!(formatter, "Restore the links"),
             Self::Resume(server) => write!(formatter, "Resume {server}"),
             Self::Restart(server) | Self::RestartKilled(server) => write!(formatter, "Restart {server}"),
+            Self::RestartEither(one, other) => write!(formatter, "Restart {one} or {other}"),
+            Self::RaiseInstances(count) => write!(formatter, "Raise the instances to {count}"),
+            Self::ShareLoad => write!(formatter, "Share the load"),
             Self::RepairDisk(server) => write!(formatter, "Repair the disk of {server}"),
             Self::AddServer => write!(formatter, "Add a server"),
             Self::DropCopy(server, _) => write!(formatter, "Drop the copy on {server}"),

@@ -12,9 +12,17 @@ use crate::sim::{CoordinatorId, FileId, GroupId, ServerId};
 impl Planner<'_> {
     /// What the file waits for, unless another file has to be saved first.
     pub fn next_intervention(&self, file: FileId, has_unfinished_restore: bool) -> Option<Advice> {
+        if self.cluster.catalogue.is_service(file) {
+            return self.service_advice(file);
+        }
         let mut own = self.own_advice(file)?;
         if let Intervention::RemoveKilled(server) = own.intervention
-            && self.cluster.settings.services.iter().any(|service| service.servers.contains(&server))
+            && self
+                .cluster
+                .settings
+                .services
+                .iter()
+                .any(|service| service.servers.contains(&server) && !self.is_placed(&service.name))
         {
             own.intervention = Intervention::RestartKilled(server);
         }

@@ -11,6 +11,7 @@ pub(crate) mod advice;
 mod candidates;
 mod choice;
 pub(crate) mod copies;
+mod instances;
 mod leadership;
 mod peers;
 mod progress;

@@ -3,9 +3,12 @@
 use super::Planner;
 use crate::event::MAIN_GROUP;
 use crate::replication::{FilesRef, GroupPlacement, GroupStatus, Instance};
-use crate::sim::{FileId, GroupId, ServerId};
+use crate::sim::{FileId, GroupId, ServerId, Time};
 use crate::world::command::Placement;
 use crate::world::command::error::CommandError;
+
+/// So long after an instance's last call, no further one is on its way there, and no answer on its way back.
+const QUIET_UNITS: u64 = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RemovalStep {
@@ -49,8 +52,19 @@ impl Planner<'_> {
         let is_member = |id| {
             cluster.groups().into_iter().any(|group| cluster.membership(group).is_some_and(|members| members.has(id)))
         };
-        let is_free = |id: &ServerId| !is_member(*id) && !self.assessor.has_last_copy(*id);
+        let is_free = |id: &ServerId| !is_member(*id) && !self.must_stay(*id);
         self.membership.drained.iter().copied().find(is_free)
+    }
+
+    /// Whether a server that the coordinator has let go has a file's last copy, or calls that are still under way.
+    pub fn must_stay(&self, server: ServerId) -> bool {
+        self.assessor.has_last_copy(server) || self.has_recent_calls(server)
+    }
+
+    fn has_recent_calls(&self, server: ServerId) -> bool {
+        let quiet = self.cluster.settings.timing().units(QUIET_UNITS);
+        let since = Time::from_micros(self.assessor.now.as_micros().saturating_sub(quiet.as_micros()));
+        self.cluster.servers.is_up(server) && self.cluster.services.has_calls_since(server, since)
     }
 
     /// A leaving server that no file needs, but that a group without data can't let go because other servers are away.
@@ -86,9 +100,7 @@ impl Planner<'_> {
         let (stuck, others): (Vec<GroupId>, Vec<GroupId>) =
             self.cluster.groups().into_iter().partition(|group| is_stuck(*group));
         leaving.find(|server| {
-            !stuck.is_empty()
-                && !others.iter().any(|group| has_part(*server, *group))
-                && !self.assessor.has_last_copy(*server)
+            !stuck.is_empty() && !others.iter().any(|group| has_part(*server, *group)) && !self.must_stay(*server)
         })
     }
 
@@ -227,8 +239,17 @@ impl Planner<'_> {
         let is_replacement =
             |other: &ServerId| *other != server && self.is_staying(*other) && self.cluster.is_available(*other);
         let mut services = self.cluster.settings.services.iter();
-        let service = services.find(|one| one.servers.contains(&server) && !one.servers.iter().any(is_replacement))?;
+        let can_move =
+            |name: &str| self.is_placed(name) && self.cluster.servers.ids().any(|other| is_replacement(&other));
+        let service = services.find(|one| {
+            one.servers.contains(&server) && !one.servers.iter().any(is_replacement) && !can_move(&one.name)
+        })?;
         self.cluster.servers.is_up(server).then(|| service.name.clone())
+    }
+
+    /// Whether the cluster chooses the servers of a service.
+    pub(super) fn is_placed(&self, service: &str) -> bool {
+        self.cluster.services.placed().any(|file| self.cluster.file_name(file) == service)
     }
 
     /// Whether a former member has the last copy of one of a group's files, and no primary has gone on without it.

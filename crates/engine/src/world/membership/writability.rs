@@ -82,7 +82,12 @@ impl Planner<'_> {
             Blocker::BlockedReplica | Blocker::OnlyInLog => {
                 servers.iter().any(|server| server.is_blocked() && is_in_path(server))
             }
-            Blocker::MissingCopy | Blocker::SurplusCopy(_) | Blocker::Unreadable => false,
+            Blocker::MissingCopy
+            | Blocker::SurplusCopy(_)
+            | Blocker::Unreadable
+            | Blocker::NoInstance
+            | Blocker::Overloaded
+            | Blocker::NoRedundancy => false,
         }
     }
 

@@ -169,7 +169,8 @@ impl World {
     /// Whether it has services and has never had a file.
     #[must_use]
     pub fn serves_only(&self) -> bool {
-        self.cluster.catalogue.len() > 0 && self.cluster.catalogue.services().count() == self.cluster.catalogue.len()
+        !self.cluster.settings.services.is_empty()
+            && self.cluster.catalogue.services().count() == self.cluster.catalogue.len()
     }
 
     /// The bytes that were sent to restore copies and shards.

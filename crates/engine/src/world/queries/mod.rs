@@ -3,4 +3,5 @@
 mod cluster;
 mod files;
 mod oracle;
+mod services;
 pub(crate) mod waits;

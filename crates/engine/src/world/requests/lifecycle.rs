@@ -189,12 +189,15 @@ impl Requests {
     pub fn on_siblings(
         &mut self,
         cluster: &ClusterState,
-        client: ClientId,
         operation: OperationId,
         siblings: &[Sibling],
     ) -> Option<EventKind> {
-        let file = self.operations.get(operation)?.file;
-        if cluster.resolves_writes(file) {
+        let read = self.operations.get(operation)?;
+        let sender = read.sender();
+        let &Operation { client, file, instance, .. } = read;
+        if instance.is_some() {
+            // What a service has seen is no part of its caller's next write.
+        } else if cluster.resolves_writes(file) {
             self.contexts.on_site_read(client, file, siblings);
         } else {
             let history = &self.history;
@@ -210,7 +213,7 @@ impl Requests {
         }
         let versions = values.clone().map(|copy| copy.version).collect();
         self.operations.set_siblings(operation, values.cloned().collect());
-        Some(EventKind::SiblingsFound { operation, client: NodeId::Client(client), file, versions })
+        Some(EventKind::SiblingsFound { operation, client: sender, file, versions })
     }
 
     pub fn set_failure(&mut self, operation: OperationId, failure: Statement) {

@@ -4,6 +4,7 @@
 //! - Operations are numbered in the order in which they begin, and each ends at most once.
 //! - An operation that fails keeps the reason from the moment at which it ended.
 
+mod calls;
 pub(crate) mod edits;
 pub(crate) mod last_quorums;
 mod lifecycle;

@@ -16,6 +16,38 @@ use crate::world::cluster::ClusterState;
 /// How many finished operations are kept for the view. The events cover all of them.
 const OPERATIONS_SHOWN: usize = 200;
 
+/// For whom an operation runs. Each kind keeps its own finished operations, so that traffic evicts no user's request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Source {
+    Client,
+    /// A call of a service's traffic.
+    Traffic,
+    /// An instance's read for a client's call.
+    ReadForClient,
+    ReadForTraffic,
+}
+
+impl Source {
+    const COUNT: usize = 4;
+
+    /// The source of the read that a call causes.
+    pub fn of_read(self) -> Self {
+        if self == Self::Client { Self::ReadForClient } else { Self::ReadForTraffic }
+    }
+}
+
+/// How far a call got at the instances of its service.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct CallTrail {
+    /// The read of the instance that answered, or else the last one that began.
+    pub read: Option<OperationId>,
+    /// The instance whose answer ended it.
+    pub answered_by: Option<ServerId>,
+    pub copy: Option<Copy>,
+    /// Whether that copy lacks a write that was acknowledged before the read began.
+    pub is_stale: bool,
+}
+
 /// The client that starts an operation, and the options that it gives that one operation.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Requester {
@@ -56,6 +88,10 @@ pub(crate) struct WaitingEdit {
 #[derive(Clone, Debug)]
 pub(crate) struct Operation {
     pub client: ClientId,
+    pub source: Source,
+    /// The server whose instance of a service makes this read for that client.
+    pub instance: Option<ServerId>,
+    pub call: Option<Box<CallTrail>>,
     pub kind: OperationKind,
     pub file: FileId,
     /// Whether it is a read that only a primary may answer.
@@ -102,6 +138,9 @@ impl Operation {
     ) -> Self {
         Self {
             client: by.client,
+            source: Source::Client,
+            instance: None,
+            call: None,
             kind,
             file,
             asks_primary: false,
@@ -123,6 +162,11 @@ impl Operation {
             edit: None,
             crdt_update: None,
         }
+    }
+
+    /// The node that sends it.
+    pub fn sender(&self) -> NodeId {
+        self.instance.map_or(NodeId::Client(self.client), NodeId::Server)
     }
 }
 
@@ -157,11 +201,20 @@ pub(crate) enum Reply {
 impl From<&Answer> for Reply {
     fn from(answer: &Answer) -> Self {
         match answer {
-            Answer::Done { .. } | Answer::Found(_) | Answer::Siblings(_) | Answer::Served => Self::Result,
+            Answer::Done { .. }
+            | Answer::Found(_)
+            | Answer::Siblings(_)
+            | Answer::Served
+            | Answer::ServedWith { .. } => Self::Result,
             Answer::NotPrimary => Self::NotLeader { redirects: false },
             Answer::Redirect { .. } => Self::NotLeader { redirects: true },
             Answer::SteppedDown => Self::SteppedDown,
-            Answer::TooFewInSync | Answer::DiskFull | Answer::Corrupt | Answer::NotConfirmed => Self::Failure,
+            Answer::TooFewInSync
+            | Answer::DiskFull
+            | Answer::Corrupt
+            | Answer::NotConfirmed
+            | Answer::FileUnavailable { .. }
+            | Answer::Overloaded => Self::Failure,
         }
     }
 }
@@ -171,8 +224,8 @@ impl From<&Answer> for Reply {
 pub(crate) struct OperationRecords {
     count: u64,
     all: BTreeMap<OperationId, Box<Operation>>,
-    /// The finished ones among them, in the order in which they ended.
-    ended: VecDeque<OperationId>,
+    /// The finished ones of each source, in the order in which they ended.
+    ended: [VecDeque<OperationId>; Source::COUNT],
 }
 
 impl OperationRecords {
@@ -207,9 +260,10 @@ impl OperationRecords {
         );
         found.ended = Some((now, outcome));
         let ended = (found.kind, found.file, found.started_event);
-        self.ended.push_back(id);
-        if self.ended.len() > OPERATIONS_SHOWN
-            && let Some(oldest) = self.ended.pop_front()
+        let of_source = &mut self.ended[found.source as usize];
+        of_source.push_back(id);
+        if of_source.len() > OPERATIONS_SHOWN
+            && let Some(oldest) = of_source.pop_front()
         {
             self.all.remove(&oldest);
         }

@@ -57,6 +57,7 @@ impl World {
                 let is_about_one_file = matches!(command, Command::SetCopies { .. });
                 self.record_all_discarded();
                 self.operate(command)?;
+                self.drop_calls_of_stopped_servers();
                 if !is_about_one_file {
                     self.wake_all_groups();
                 }
@@ -87,6 +88,13 @@ impl World {
             Command::SetCopies { file, copies, server } => {
                 self.set_copies(self.cluster.find_file(&file)?, copies, server)
             }
+            Command::AddService { service, instances, servers, options } => {
+                self.add_service(&service, instances, &servers, &options)
+            }
+            Command::RemoveService { service } => self.remove_service(&service),
+            Command::SetInstances { service, instances, server } => self.set_instances(&service, instances, server),
+            Command::SetService { service, options } => self.set_service(&service, &options),
+            Command::SetTraffic { service, calls_per_second } => self.set_traffic(&service, calls_per_second),
             Command::Crash { server } => self.crash(server),
             Command::CrashProcess { server } => self.crash_process(server),
             Command::Kill { server } => self.kill(server),

@@ -56,6 +56,7 @@ impl World {
         self.emit_as_cause(EventKind::ServerKilled { server: id });
         self.on_disk_lost(id);
         self.plan_replacement(id);
+        self.plan_replacement_of_instances(id);
         self.give_up_draining(id);
         Ok(())
     }

@@ -1,10 +1,10 @@
-//! Clients write, read and delete files, and call services.
+//! Clients write, read and delete files.
 
 use crate::client::{Outcome, ReadTarget, Refusal, Target};
 use crate::event::{MAIN_GROUP, OperationKind};
 use crate::replication::{Change, Copy, CopyCount, Edit, OperationOptions, Property, Request};
-use crate::sim::{ClientId, Content, FileId, OperationId, ServerId};
-use crate::world::command::error::{CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES};
+use crate::sim::{Content, FileId, OperationId, ServerId};
+use crate::world::command::error::{CommandError, FILE_SIZE_LIMIT_BYTES, is_valid_name};
 use crate::world::command::{FileRequest, Placement, ReadFrom};
 use crate::world::engine::World;
 use crate::world::requests::operations::Requester;
@@ -67,8 +67,7 @@ impl World {
         content: Content,
         placement: Placement,
     ) -> Result<OperationId, CommandError> {
-        let length = name.chars().count();
-        if length == 0 || length > FILE_NAME_LIMIT || name.trim().is_empty() || name.chars().any(char::is_control) {
+        if !is_valid_name(name) {
             return Err(CommandError::BadName);
         }
         let size_bytes = content.size_bytes();
@@ -122,7 +121,7 @@ impl World {
             // The request fails, but the command stays valid, because stored runs may contain it.
             let operation = self.begin_operation(by, OperationKind::Write, file, target);
             self.requests.record_request(&self.cluster, operation, file, &Change::Edit(edit));
-            self.end_operation(by.client, operation, Outcome::Refused(Refusal::NotANumber));
+            self.end_operation(operation, Outcome::Refused(Refusal::NotANumber));
             return Ok(operation);
         }
         // Every update keeps the whole result.
@@ -184,15 +183,5 @@ impl World {
         self.restart_if_destroyed(file);
         let target = via.unwrap_or_else(|| self.cluster.target(file, ReadTarget::Primary));
         Ok(self.start_change(by, file, Change::Delete, target, true))
-    }
-
-    pub(super) fn call(&mut self, client: ClientId, name: &str) -> Result<OperationId, CommandError> {
-        let service =
-            self.cluster.catalogue.find(name).and_then(|file| Some((file, self.cluster.catalogue.entry(file)?)));
-        let Some((file, entry)) = service.filter(|(_, entry)| entry.placement.is_none()) else {
-            return Err(CommandError::NoSuchService(name.to_owned()));
-        };
-        let target = self.cluster.member(entry.group, ReadTarget::Primary);
-        Ok(self.start_request(client.into(), file, Request::Call, target))
     }
 }

@@ -81,6 +81,7 @@ impl World {
         }
         self.emit_as_cause(EventKind::ServerRemoved { server });
         self.on_disk_lost(server);
+        self.drop_calls_of_stopped_servers();
         let lost = self.cluster.network.remove(NodeId::Server(server), self.now);
         self.emit_all(lost);
         self.update_client_neighbours();
@@ -125,7 +126,7 @@ impl World {
         Ok(())
     }
 
-    /// Adapts each adjustable file to the present servers and policy. The server `leaving` is about to be drained.
+    /// Adapts each adjustable file and each service to the present servers and policy. The server `leaving` is about to be drained.
     pub(super) fn reassign_copies(&mut self, leaving: Option<ServerId>) {
         let cause = self.log.cause();
         let mut loads = self.planner().loads();
@@ -135,6 +136,7 @@ impl World {
                 self.log.set_cause(cause);
             }
         }
+        self.reassign_instances(leaving);
     }
 
     /// Replaces the killed servers of an adjustable file that is about to be written anew.

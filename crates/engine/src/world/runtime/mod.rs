@@ -1,6 +1,7 @@
 //! Runs the cluster: applies commands, delivers messages, fires timers, and carries out the effects of the parts.
 
 mod backups;
+mod calls;
 mod commands;
 mod disks;
 mod faults;
@@ -10,5 +11,6 @@ mod notes;
 mod operations;
 mod quiescence;
 mod servers;
+mod services;
 mod takeover;
 mod traffic;

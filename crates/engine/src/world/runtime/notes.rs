@@ -70,8 +70,8 @@ impl World {
     pub(super) fn emit_coordinator_note(&mut self, node: CoordinatorId, group: Option<GroupId>, note: CoordinatorNote) {
         let group = group.unwrap_or(MAIN_GROUP);
         match note {
-            // The coordinator has not noticed yet that the other copies are gone.
-            CoordinatorNote::Drained(server) if self.assessor().has_last_copy(server) => {
+            // The coordinator has not noticed yet that the other copies are gone, and it knows nothing of calls.
+            CoordinatorNote::Drained(server) if self.planner().must_stay(server) => {
                 self.membership.on_drained(server);
             }
             CoordinatorNote::Drained(server) => self.decommission(server),

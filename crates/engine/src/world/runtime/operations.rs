@@ -78,7 +78,7 @@ impl World {
         let writer = self.backups.sibling_writer(&self.cluster, operation, file).unwrap_or(client);
         let revision = self.requests.prepare_change(&self.cluster, operation, writer, &change, is_commanded);
         if self.backups.is_being_restored(file) && !self.backups.is_restore_write(operation) {
-            self.end_operation(client, operation, Outcome::Refused(Refusal::Restoring));
+            self.end_operation(operation, Outcome::Refused(Refusal::Restoring));
         } else {
             let request = Request::Change { file, change, write: WriteId { operation, attempt: 0 } };
             self.send_request(client, operation, file, request, target);
@@ -86,7 +86,7 @@ impl World {
         revision
     }
 
-    /// A client starts a read or a call; returns its id.
+    /// A client starts a read; returns its id.
     pub(super) fn start_request(
         &mut self,
         by: Requester,
@@ -94,8 +94,7 @@ impl World {
         request: Request,
         target: Target,
     ) -> OperationId {
-        let kind = if request == Request::Call { OperationKind::Call } else { OperationKind::Read };
-        let operation = self.begin_operation(by, kind, file, target);
+        let operation = self.begin_operation(by, OperationKind::Read, file, target);
         self.requests.prepare_request(&self.cluster, operation, file, &request);
         self.send_request(by.client, operation, file, request, target);
         operation
@@ -109,48 +108,73 @@ impl World {
         file: FileId,
         target: Target,
     ) -> OperationId {
-        let operation = self.requests.operations().peek_id();
-        let event = self.emit_as_cause(EventKind::OperationStarted {
-            operation,
-            client: NodeId::Client(by.client),
-            kind,
-            file,
-        });
+        self.begin(self.new_operation(by, kind, file, target))
+    }
+
+    /// The record of an operation that begins with the next event.
+    pub(super) fn new_operation(&self, by: Requester, kind: OperationKind, file: FileId, target: Target) -> Operation {
         let by = Requester { options: by.options_for(&self.cluster, kind, file), ..by };
-        self.requests.begin(Operation::new(by, kind, file, target, self.now, event));
+        Operation::new(by, kind, file, target, self.now, self.log.next_id())
+    }
+
+    pub(super) fn begin(&mut self, record: Operation) -> OperationId {
+        let operation = self.requests.operations().peek_id();
+        let Operation { kind, file, .. } = record;
+        self.emit_as_cause(EventKind::OperationStarted { operation, client: record.sender(), kind, file });
+        self.requests.begin(record);
         operation
     }
 
     pub(crate) fn with_client(&mut self, id: ClientId, input: impl FnOnce(&mut Client, Time, &mut Vec<ClientEffect>)) {
         let now = self.now;
-        let Some(mut effects) = self.cluster.clients.step(id, |client, effects| input(client, now, effects)) else {
-            return;
-        };
+        if let Some(effects) = self.cluster.clients.step(id, |client, effects| input(client, now, effects)) {
+            self.apply_client_effects(NodeId::Client(id), effects);
+        }
+    }
+
+    /// `sender` is a client, or the server of a reader.
+    pub(super) fn apply_client_effects(&mut self, sender: NodeId, mut effects: Vec<ClientEffect>) {
         for effect in effects.drain(..) {
             match effect {
                 ClientEffect::Send { to, group, message } => {
                     // A file with one copy has a group of its own, which clients need not know.
                     let group = group.or_else(|| self.group_of_request(&message));
-                    self.send(NodeId::Client(id), to, group, self.requests.with_context(message).into());
+                    self.send(sender, to, group, self.requests.with_context(message).into());
                 }
                 ClientEffect::Saw { operation, siblings } => {
-                    if let Some(event) = self.requests.on_siblings(&self.cluster, id, operation, &siblings) {
+                    if let Some(event) = self.requests.on_siblings(&self.cluster, operation, &siblings) {
                         self.emit(event);
                     }
                 }
-                ClientEffect::SetTimer { after } => self.queue.push(self.now + after, Due::ClientTimer(id)),
+                ClientEffect::SetTimer { after } => {
+                    if let Some(timer) = self.timer_of(sender) {
+                        self.queue.push(self.now + after, timer);
+                    }
+                }
                 ClientEffect::Retried { operation, attempt } => {
-                    let Some(file) = self.requests.operations().get(operation).map(|found| found.file) else {
+                    let Some(&Operation { client, file, .. }) = self.requests.operations().get(operation) else {
                         continue;
                     };
-                    let with_key = self.cluster.clients.get(id).is_some_and(|client| client.settings().with_key);
-                    let client = NodeId::Client(id);
-                    self.emit(EventKind::OperationRetried { operation, client, file, attempt, with_key });
+                    let with_key = self.cluster.clients.get(client).is_some_and(|client| client.settings().with_key);
+                    self.emit(EventKind::OperationRetried { operation, client: sender, file, attempt, with_key });
                 }
-                ClientEffect::End { operation, outcome } => self.end_operation(id, operation, outcome),
+                ClientEffect::Answered { operation, by, answer } => {
+                    self.requests.on_call_answered(operation, by, answer);
+                }
+                ClientEffect::End { operation, outcome } => self.end_operation(operation, outcome),
             }
         }
         self.cluster.clients.recycle(effects);
+    }
+
+    fn timer_of(&self, sender: NodeId) -> Option<Due> {
+        match sender {
+            NodeId::Client(client) => Some(Due::ClientTimer(client)),
+            NodeId::Server(server) => {
+                Some(Due::ReaderTimer { server, incarnation: self.cluster.servers.get(server)?.incarnation() })
+            }
+            NodeId::Coordinator(_) => None,
+        }
     }
 
     fn group_of_request(&self, message: &ClientMessage) -> Option<GroupId> {
@@ -161,17 +185,15 @@ impl World {
         }
     }
 
-    pub(super) fn end_operation(&mut self, id: ClientId, operation: OperationId, outcome: Outcome) {
-        if let (Outcome::Refused(_) | Outcome::Unknown, Some(failed)) =
-            (&outcome, self.requests.operations().get(operation))
-            && failed.failure.is_none()
-        {
-            self.requests.set_failure(operation, self.assessor().diagnose(operation, failed, &outcome));
+    pub(super) fn end_operation(&mut self, operation: OperationId, outcome: Outcome) {
+        let Some(record) = self.requests.operations().get(operation) else { return };
+        let client = record.sender();
+        if matches!(outcome, Outcome::Refused(_) | Outcome::Unknown) && record.failure.is_none() {
+            self.requests.set_failure(operation, self.assessor().diagnose(operation, record, &outcome));
         }
         let Some((kind, file, started_event)) = self.requests.end(&self.cluster, self.now, operation, &outcome) else {
             return;
         };
-        let client = NodeId::Client(id);
         // A client's timeout has no other cause, so attribute it to the operation's start.
         self.log.set_cause(self.log.cause().or(Some(started_event)));
         let was_refused = matches!(outcome, Outcome::Refused(_));
@@ -200,7 +222,13 @@ impl World {
         }
         if let Some(step) = self.requests.edit_step(operation) {
             self.log.set_cause(Some(event));
-            self.continue_edit(id, file, step);
+            self.continue_edit(file, step);
+        }
+        if let NodeId::Server(server) = client {
+            let cause = self.log.cause();
+            self.log.set_cause(Some(event));
+            self.on_read_ended(server, operation);
+            self.log.set_cause(cause);
         }
     }
 
@@ -242,7 +270,7 @@ impl World {
         }
     }
 
-    fn continue_edit(&mut self, client: ClientId, file: FileId, step: EditStep) {
+    fn continue_edit(&mut self, file: FileId, step: EditStep) {
         match step {
             EditStep::Send { write, content, target } => {
                 self.mark_missing_writes(file);
@@ -250,7 +278,7 @@ impl World {
                     self.requests.on_edit_sent(revision, content);
                 }
             }
-            EditStep::Fail { write, refusal } => self.end_operation(client, write, Outcome::Refused(refusal)),
+            EditStep::Fail { write, refusal } => self.end_operation(write, Outcome::Refused(refusal)),
         }
     }
 
@@ -278,11 +306,19 @@ impl World {
     /// operations that were pending, and a running restore stops.
     pub fn silence_clients(&mut self) {
         self.cluster.clients.silence();
+        self.cluster.services.silence();
         self.requests.forget_open();
         self.backups.abandon_restore();
     }
 
-    fn send_request(&mut self, id: ClientId, operation: OperationId, file: FileId, request: Request, target: Target) {
+    pub(super) fn send_request(
+        &mut self,
+        id: ClientId,
+        operation: OperationId,
+        file: FileId,
+        request: Request,
+        target: Target,
+    ) {
         let recovered = self.cluster.recovered_servers(id, file);
         self.with_client(id, |client, now, effects| {
             for server in recovered {

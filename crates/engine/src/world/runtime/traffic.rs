@@ -25,6 +25,11 @@ impl World {
         }
         let sent_event = self.log.next_id();
         let envelope = Box::new(Envelope { packet, group, cargo, sent_event });
+        if let NodeId::Server(server) = to
+            && from == to
+        {
+            return self.send_to_itself(server, envelope);
+        }
         let Some(sent) = self.cluster.network.send(self.now, (from, to), size_bytes, envelope) else { return };
         let message = sent.id;
         self.emit(EventKind::MessageSent { message, from, to, cargo });
@@ -36,6 +41,21 @@ impl World {
             self.queue.push(arrives, Due::Arrival(duplicate));
         }
         self.queue.push(sent.arrives, Due::Arrival(message));
+    }
+
+    /// An instance of a service reads from its own server without the network. Nothing else is sent that way.
+    fn send_to_itself(&mut self, server: ServerId, envelope: Box<Envelope>) {
+        if let (Packet::Client(_), Some(running)) = (&envelope.packet, self.cluster.servers.get(server)) {
+            let delivery = Box::new(Delivery { from: server.into(), envelope, cause: self.log.cause() });
+            self.queue.push(self.now, Due::Loopback { server, incarnation: running.incarnation(), delivery });
+        }
+    }
+
+    pub(crate) fn on_loopback(&mut self, id: ServerId, incarnation: Incarnation, delivery: Delivery) {
+        if self.current(id, incarnation).is_some_and(|server| server.receives()) {
+            self.log.set_cause(delivery.cause);
+            self.on_arrival_at_server(id, delivery);
+        }
     }
 
     /// Whether a message restores data: by its kind, or because it brings updates to a server that is still joining.
@@ -168,6 +188,14 @@ impl World {
             }
             (None, Packet::Control(ControlMessage::PartIn { groups, membership, incarnation })) => {
                 self.drop_other_groups(id, groups, *membership, *incarnation);
+            }
+            (_, Packet::Client(message @ (ClientMessage::Answer { .. } | ClientMessage::PrimaryIs { .. }))) => {
+                self.with_reader(id, |reader, now, effects| reader.on_message(now, from, message.clone(), effects));
+            }
+            (Some(group), Packet::Client(message)) if self.queues_calls(group) => {
+                if let Some((operation, ..)) = message.request() {
+                    self.on_call(id, from, group, operation);
+                }
             }
             (Some(group), packet) => {
                 let server = self.cluster.servers.get(id);

@@ -94,6 +94,15 @@ impl Catalogue {
         self.add(name, group, None)
     }
 
+    /// Frees the name of a service. Its entry remains for the events that refer to it.
+    pub fn remove_service(&mut self, name: &str) {
+        self.by_name.remove(&Arc::from(name));
+    }
+
+    pub fn is_service(&self, file: FileId) -> bool {
+        self.entry(file).is_some_and(|entry| entry.placement.is_none())
+    }
+
     pub fn add_group(&mut self, spec: GroupSpec, ledger_model: LedgerModel) -> GroupId {
         let groups = Arc::make_mut(&mut self.groups);
         let id = GroupId(u16::try_from(groups.specs.len()).unwrap_or(u16::MAX));

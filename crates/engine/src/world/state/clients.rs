@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::client::{Client, ClientEffect, Generator, Planned, Workload};
-use crate::sim::{ClientId, GroupId, ServerId, Streams, Time, ZoneId};
+use crate::replication::Incarnation;
+use crate::sim::{ClientId, GroupId, ServerId, Span, Streams, Time, ZoneId};
 
 /// A client and its workload, once started.
 #[derive(Clone, Debug)]
@@ -12,10 +13,18 @@ struct ClientEntry {
     workload: Option<Generator>,
 }
 
+/// The client with which the instances of services on one server read their files.
+#[derive(Clone, Debug)]
+struct Reader {
+    client: Client,
+    incarnation: Incarnation,
+}
+
 /// All clients, in the order of their ids.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
     all: BTreeMap<ClientId, ClientEntry>,
+    readers: BTreeMap<ServerId, Reader>,
     /// A reusable buffer, empty between inputs.
     effects: Vec<ClientEffect>,
 }
@@ -45,6 +54,52 @@ impl Clients {
         Some(effects)
     }
 
+    pub fn reader(&self, server: ServerId) -> Option<&Client> {
+        self.readers.get(&server).map(|reader| &reader.client)
+    }
+
+    /// The servers that have a reader, each in the incarnation in which it began.
+    pub fn readers(&self) -> impl Iterator<Item = (ServerId, Incarnation)> + '_ {
+        self.readers.iter().map(|(server, reader)| (*server, reader.incarnation))
+    }
+
+    /// Gives a server a reader with the timeouts of the first client.
+    pub fn add_reader(&mut self, server: ServerId, zone: ZoneId, incarnation: Incarnation) {
+        if let Some(first) = self.all.values().next() {
+            self.readers.insert(server, Reader { client: first.client.on_server(server, zone), incarnation });
+        }
+    }
+
+    pub fn remove_reader(&mut self, server: ServerId) {
+        self.readers.remove(&server);
+    }
+
+    /// Like `step`, for a server's reader.
+    pub fn step_reader(
+        &mut self,
+        server: ServerId,
+        input: impl FnOnce(&mut Client, &mut Vec<ClientEffect>),
+    ) -> Option<Vec<ClientEffect>> {
+        let reader = self.readers.get_mut(&server)?;
+        let mut effects = core::mem::take(&mut self.effects);
+        input(&mut reader.client, &mut effects);
+        Some(effects)
+    }
+
+    /// The clients and the readers.
+    fn iter_mut(&mut self) -> impl Iterator<Item = &mut Client> {
+        let readers = self.readers.values_mut().map(|reader| &mut reader.client);
+        self.all.values_mut().map(|entry| &mut entry.client).chain(readers)
+    }
+
+    pub fn set_coordinators(&mut self, count: u8) {
+        self.iter_mut().for_each(|client| client.set_coordinators(count));
+    }
+
+    pub fn set_route(&mut self, group: GroupId, queue_wait: Span) {
+        self.all.values_mut().for_each(|entry| entry.client.set_route(group, queue_wait));
+    }
+
     /// Takes back the emptied buffer.
     pub fn recycle(&mut self, effects: Vec<ClientEffect>) {
         self.effects = effects;
@@ -52,7 +107,7 @@ impl Clients {
 
     /// Tells each client which servers are in its own zone, if it is in one.
     pub fn set_neighbours(&mut self, servers: &[(ServerId, ZoneId)]) {
-        for ClientEntry { client, .. } in self.all.values_mut() {
+        for client in self.iter_mut() {
             let zone = client.settings().zone;
             let near = servers.iter().filter(|(_, other)| zone == Some(*other));
             client.set_neighbours(near.map(|(server, _)| *server).collect::<BTreeSet<ServerId>>());
@@ -61,30 +116,28 @@ impl Clients {
 
     /// Gives all clients the members of an unmanaged group.
     pub fn set_members(&mut self, group: GroupId, members: &[ServerId]) {
-        for ClientEntry { client, .. } in self.all.values_mut() {
+        for client in self.iter_mut() {
             client.set_members(group, members.to_vec());
         }
     }
 
     /// Like `set_members`, but each client keeps the leader that it knows, if that is still a member.
     pub fn change_members(&mut self, group: GroupId, members: &[ServerId]) {
-        for ClientEntry { client, .. } in self.all.values_mut() {
+        for client in self.iter_mut() {
             client.change_members(group, members.to_vec());
         }
     }
 
     pub fn redirect(&mut self, group: GroupId, leader: ServerId) {
-        for ClientEntry { client, .. } in self.all.values_mut() {
+        for client in self.iter_mut() {
             client.redirect(group, leader);
         }
     }
 
     /// Stops all workloads, and drops all pending operations.
     pub fn silence(&mut self) {
-        for ClientEntry { client, workload } in self.all.values_mut() {
-            *workload = None;
-            client.forget_operations();
-        }
+        self.all.values_mut().for_each(|entry| entry.workload = None);
+        self.iter_mut().for_each(Client::forget_operations);
     }
 
     /// Starts the configured workloads. Returns the time of each one's first operation.

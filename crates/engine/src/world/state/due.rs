@@ -2,7 +2,7 @@
 
 use super::envelope::Delivery;
 use crate::replication::{Incarnation, ProtocolTimer};
-use crate::sim::{ClientId, CoordinatorId, EventId, GroupId, MessageId, ServerId};
+use crate::sim::{ClientId, CoordinatorId, EventId, FileId, GroupId, MessageId, ServerId};
 
 /// Something scheduled to happen.
 #[derive(Clone, Debug)]
@@ -67,6 +67,30 @@ pub(crate) enum Due {
         server: ServerId,
         incarnation: Incarnation,
     },
+    /// A killed server has been gone long enough that its instances of services start elsewhere.
+    ReplaceInstances {
+        server: ServerId,
+        incarnation: Incarnation,
+    },
+    /// A message from a server to itself, which takes no link.
+    Loopback {
+        server: ServerId,
+        incarnation: Incarnation,
+        delivery: Box<Delivery>,
+    },
+    /// An instance of a service is done with its oldest call.
+    CallServed {
+        server: ServerId,
+        incarnation: Incarnation,
+        service: FileId,
+    },
+    /// The timer of the client with which a server's instances read.
+    ReaderTimer {
+        server: ServerId,
+        incarnation: Incarnation,
+    },
+    /// The next call of a service's traffic.
+    Traffic(FileId),
     ClientTimer(ClientId),
     Workload(ClientId),
     BackupJob {

@@ -2,6 +2,7 @@
 
 pub(crate) mod activity;
 pub(crate) mod budget;
+pub(crate) mod call_queue;
 pub(crate) mod catalogue;
 pub(crate) mod clients;
 pub(crate) mod coordinators;
@@ -12,3 +13,4 @@ pub(crate) mod forcings;
 pub(crate) mod ledger_model;
 pub(crate) mod server;
 pub(crate) mod servers;
+pub(crate) mod services;

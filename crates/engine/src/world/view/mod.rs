@@ -7,6 +7,7 @@ mod groups;
 pub(crate) mod ripple;
 mod sentences;
 pub(crate) mod server_state;
+pub(crate) mod service;
 mod snapshot;
 pub(crate) mod types;
 mod writes;

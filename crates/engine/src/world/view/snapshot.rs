@@ -10,11 +10,11 @@ use super::types::{
 use crate::client::Outcome;
 use crate::event::{MAIN_GROUP, MessageKind};
 use crate::replication::{
-    ConsensusRole, Contract, Coordinator, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _, Property,
-    ProtocolKind,
+    ConsensusRole, Contract, Coordinator, Copy, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _,
+    Property, ProtocolKind,
 };
 use crate::sim::{Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
-use crate::world::requests::operations::Operation;
+use crate::world::requests::operations::{Operation, Source};
 use crate::world::settings::ServiceSettings;
 use crate::world::state::envelope::Envelope;
 use crate::world::state::server::Server;
@@ -40,6 +40,7 @@ impl Viewer<'_> {
                 .requests
                 .operations()
                 .iter()
+                .filter(|(_, operation)| operation.source == Source::Client)
                 .map(|(id, operation)| self.operation_view(id, operation))
                 .collect(),
             services: self.service_views(),
@@ -295,7 +296,9 @@ impl Viewer<'_> {
     fn operation_view(&self, id: OperationId, operation: &Operation) -> OperationView {
         let (ended, outcome) = match &operation.ended {
             None => (None, OutcomeView::Pending),
-            Some((at, outcome)) => (Some(*at), outcome_view(outcome)),
+            Some((at, outcome)) => {
+                (Some(*at), outcome_view(outcome, operation.call.as_ref().and_then(|call| call.copy.as_ref())))
+            }
         };
         OperationView {
             id,
@@ -323,10 +326,14 @@ impl Viewer<'_> {
     }
 }
 
-fn outcome_view(outcome: &Outcome) -> OutcomeView {
+/// `served` is the file that a service has returned.
+fn outcome_view(outcome: &Outcome, served: Option<&Copy>) -> OutcomeView {
     match outcome {
         Outcome::Done(version) => OutcomeView::Ok { version: Some(*version), content: None },
-        Outcome::Served => OutcomeView::Ok { version: None, content: None },
+        Outcome::Served => OutcomeView::Ok {
+            version: served.map(|copy| copy.version),
+            content: served.and_then(|copy| copy.content.clone()),
+        },
         Outcome::Found(copy) => {
             let found = copy.as_ref().filter(|copy| copy.content.is_some());
             OutcomeView::Ok {

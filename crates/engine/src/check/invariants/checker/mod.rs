@@ -112,7 +112,11 @@ impl Checker {
             self.group(world, group).durability.on_corrupt_write(event.id, file);
         }
         match &event.kind {
-            EventKind::MessageReceived { from: NodeId::Server(server), to: NodeId::Client(_), .. } => {
+            EventKind::MessageReceived {
+                from: NodeId::Server(server),
+                cargo: Cargo { kind: MessageKind::Answer, .. },
+                ..
+            } => {
                 self.last_answer = Some((event.id, *server));
             }
             EventKind::MessageSent { .. } | EventKind::MessageReceived { .. } | EventKind::AckCounted { .. } => {}

@@ -8,9 +8,9 @@ use super::super::answers::{ClientAck, Logged};
 use super::super::durability::AcknowledgedWrite;
 use super::Checker;
 use crate::check::Oracle;
-use crate::event::{Event, OperationKind};
+use crate::event::{Event, EventKind, OperationKind};
 use crate::replication::{Revision, Version, WriteOrder};
-use crate::sim::{FileId, GroupId, OperationId, ServerId};
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
 
 impl Checker {
     #[allow(clippy::too_many_arguments, reason = "they are the fields of one event")]
@@ -153,10 +153,15 @@ impl Checker {
         corrupt: bool,
     ) {
         let Some(group) = world.group_of(file) else { return };
-        let answered_by = self.last_answer.filter(|(received, _)| event.cause == Some(*received));
+        let sender = self.last_answer.filter(|(received, _)| event.cause == Some(*received)).map(|(_, server)| server);
+        // An instance of a service gets the answer of its own server without a message.
+        let answered_by = match event.kind {
+            EventKind::OperationFound { client: NodeId::Server(server), .. } => sender.or(Some(server)),
+            _ => sender,
+        };
         let state = self.group(world, group);
         let is_corrupt_served = corrupt && state.served_unchecked.is_none_or(|last| operation > last);
-        let is_excused = answered_by.is_some_and(|(_, server)| state.is_answer_of_former_tail(server, operation));
+        let is_excused = answered_by.is_some_and(|server| state.is_answer_of_former_tail(server, operation));
         let found = if is_excused { None } else { world.version_found(operation) };
         let shown = state.reads.on_ended(operation, file, found);
         let name = world.file_name(file);

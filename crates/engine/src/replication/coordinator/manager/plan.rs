@@ -53,6 +53,9 @@ impl Manager {
         if groups.is_empty() {
             return;
         }
+        for group in groups.iter().filter(|group| cluster.is_removed_service(**group)) {
+            self.dismiss_instances(cluster, *group);
+        }
         let needs_plan = |group: &GroupId| !self.is_electing(*group) && !self.is_settled(cluster, *group);
         let unsettled: Vec<GroupId> = groups.into_iter().filter(needs_plan).collect();
         if !unsettled.is_empty() {
@@ -68,6 +71,17 @@ impl Manager {
             }
         }
         self.report_drained(cluster, out);
+    }
+
+    fn dismiss_instances(&mut self, cluster: Cluster<'_>, group: GroupId) {
+        let Some(state) = self.groups.get_mut(&group) else { return };
+        let dismissed =
+            Membership { number: state.membership.number, epoch: state.membership.epoch, ..Membership::default() };
+        let has_changed = state.membership != dismissed;
+        *state = ManagedGroup::new(dismissed);
+        if has_changed {
+            self.publish(cluster, group);
+        }
     }
 
     fn has_primary(&self, group: GroupId) -> bool {

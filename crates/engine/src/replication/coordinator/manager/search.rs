@@ -180,7 +180,7 @@ impl Manager {
         candidates: Candidates,
         out: &mut CoordinatorOut,
     ) {
-        let Some(state) = self.groups.get_mut(&group) else { return };
+        let Some(state) = self.groups.get_mut(&group).filter(|_| !cluster.is_removed_service(group)) else { return };
         state.waits_for_operator = false;
         let under_way = state.election.as_ref().map_or(state.membership.epoch, Election::epoch);
         let epoch = under_way.next().max(at_least);
@@ -378,7 +378,8 @@ impl Manager {
         debug_assert!(election.epoch() > membership.epoch, "each primary begins an epoch of its own");
         debug_assert!(election.has_promised(server), "the new primary has promised");
         let has_same_log = |other: &ServerId| election.log_ends_at(*other, last);
-        let all_count = matches!(cluster.acks(group), Acks::Count(_)) || !keeps_data;
+        let keeps_silent_instances = !keeps_data && !cluster.configuration.health_checked.contains(&group);
+        let all_count = matches!(cluster.acks(group), Acks::Count(_)) || keeps_silent_instances;
         // With a fixed number of acks every holder stays a member, since it may be needed again. Otherwise a server
         // stays in sync only if its log matches the new primary's exactly.
         let stays = |other: &ServerId| all_count || (alive.contains(other) && has_same_log(other));

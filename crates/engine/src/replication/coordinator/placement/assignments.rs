@@ -87,7 +87,8 @@ mod tests {
         let groups = (1..=20).map(|number| (GroupId(number), spec(number))).collect();
         let policy = Policy::default();
         let timing = crate::replication::Timing::of_heartbeats(policy.control.heartbeat_every);
-        let mut configuration = Configuration { policy, timing, ring: settings, servers, groups };
+        let mut configuration =
+            Configuration { policy, timing, ring: settings, servers, groups, health_checked: BTreeSet::new() };
         let mut assignments = Assignments::new(ring.clone(), &configuration);
         assert!(!assignments.knows(GroupId(21)));
         configuration.groups.insert(GroupId(21), spec(21));

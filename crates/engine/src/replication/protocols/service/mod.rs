@@ -7,6 +7,8 @@
 //! **States**: active or not. **Messages**: a client's call and its answer; memberships from the coordinator.
 //! **Promises**: while one instance and the coordinator are reachable, calls are served again after the
 //! failure is detected. **Does not promise** anything about data: it has none.
+//!
+//! A service with a queue, a file or traffic takes only its role from here. `world/runtime/calls.rs` serves its calls.
 
 use core::convert::Infallible;
 use std::sync::Arc;

@@ -1,0 +1,104 @@
+//! Why a service is down or overloaded, and why a call failed.
+
+use super::Assessor;
+use crate::check::{Claim, Statement};
+use crate::client::{Outcome, Refusal};
+use crate::replication::counted;
+use crate::say;
+use crate::sim::{FileId, GroupId, OperationId};
+use crate::text::listed;
+use crate::world::requests::operations::Operation;
+
+impl Assessor<'_> {
+    /// Why no instance can take a client's call now.
+    pub fn service_outage(&self, group: GroupId) -> Option<Statement> {
+        let active = self.cluster.active_instances(group);
+        if active.iter().any(|server| self.cluster.has_client(*server)) {
+            return None;
+        }
+        if !active.is_empty() {
+            return Some(say!["no client ", ("can", "could"), " reach ", Statement::quote(listed(&active))]);
+        }
+        let is_starting = || say!["no instance ", ("has", "had"), " learned its role from the coordinator yet"];
+        let awaits_failover = || if self.cluster.shares_load(group) { None } else { self.missing_leader(group) };
+        Some(self.stopped_instances(group).or_else(awaits_failover).unwrap_or_else(is_starting))
+    }
+
+    fn stopped_instances(&self, group: GroupId) -> Option<Statement> {
+        let servers = self.cluster.instance_servers(group);
+        if servers.iter().chain(&self.cluster.active_instances(group)).any(|server| self.cluster.servers.is_up(*server))
+        {
+            return None;
+        }
+        let state =
+            if servers.iter().all(|server| self.cluster.can_receive((*server).into())) { "paused" } else { "down" };
+        Some(match servers.len() {
+            0 => say!["it ", ("has", "had"), " no instance"],
+            1 => say!["its only instance ", ("is ", "was "), state],
+            _ => say!["all its instances ", ("are ", "were "), state],
+        })
+    }
+
+    /// Why the active instances can't keep up with a service's traffic.
+    pub fn overload(&self, service: FileId) -> Option<Statement> {
+        let state = self.cluster.services.all.get(&service)?;
+        let mut active = self.cluster.active_instances(state.group);
+        active.retain(|server| self.cluster.has_client(*server));
+        let capacity = u64::from(state.capacity?) * active.len() as u64;
+        let traffic = u64::from(state.calls_per_second);
+        let instances = match active.len() {
+            0 => return None,
+            1 => "its one active instance".to_owned(),
+            count => format!("its {count} active instances"),
+        };
+        let words = format!("it gets {} per second, and {instances} can serve {capacity}", counted(traffic, "call"));
+        (traffic > capacity).then(|| Statement::quote(words))
+    }
+
+    /// The reasons that only a call can have.
+    pub(super) fn diagnose_call(&self, call: &Operation, outcome: &Outcome) -> Option<Statement> {
+        let group = self.group_of(call.file);
+        let trail = call.call.as_deref();
+        let answered_by = trail.and_then(|trail| trail.answered_by).map(Claim::Answered);
+        let failed_read = || self.failed_read(trail?.read?);
+        match outcome {
+            Outcome::Refused(Refusal::Overloaded) => {
+                Some(say!["the queue of the instance on ", answered_by, (" is", " was"), " full"])
+            }
+            Outcome::Refused(Refusal::FileUnavailable) => failed_read().or_else(|| {
+                let file = self.cluster.services.all.get(&call.file).and_then(|service| service.reads);
+                let name = Statement::quote(file.map_or("its file", |file| self.cluster.file_name(file)));
+                Some(say!["the instance on ", answered_by, (" can't read ", " could not read "), name])
+            }),
+            _ => self.stopped_instances(group).or_else(failed_read),
+        }
+    }
+
+    fn failed_read(&self, id: OperationId) -> Option<Statement> {
+        let read = self.requests.operations().get(id)?;
+        let server = read.instance.filter(|server| self.cluster.servers.is_up(*server))?;
+        let name = Statement::quote(self.cluster.file_name(read.file));
+        let outcome = read.ended.as_ref().map(|(_, outcome)| outcome);
+        let last = self.history.last_acknowledged(read.file);
+        let state = match outcome {
+            Some(Outcome::Found(Some(copy))) if copy.content.is_some() => return None,
+            Some(Outcome::Refused(Refusal::InstanceStopped)) => return None,
+            _ if last.is_some_and(|last| !last.deletes) && self.is_data_lost(read.file) => ("is lost", "was lost"),
+            Some(Outcome::Found(_)) if last.is_some_and(|last| last.deletes) => ("is deleted", "was deleted"),
+            Some(Outcome::Found(_)) => ("is not on the server that answers", "was not on the server that answered"),
+            _ => {
+                let why =
+                    read.failure.as_deref().cloned().unwrap_or_else(|| self.diagnose(id, read, &Outcome::Unknown));
+                return Some(say![
+                    "the instance on ",
+                    Claim::Received(server),
+                    (" can't read ", " could not read "),
+                    name,
+                    ": ",
+                    why
+                ]);
+            }
+        };
+        Some(say!["its file ", name, " ", state])
+    }
+}
