@@ -37,7 +37,7 @@ pub mod world;
 #[doc(inline)]
 pub use replicarium_api as api;
 #[doc(inline)]
-pub use replicarium_cluster::{self as cluster, Cluster, Error, ErrorKind};
+pub use replicarium_cluster::{self as cluster, Cluster, Error, ErrorKind, ServiceOptions};
 #[doc(inline)]
 pub use replicarium_consistency as consistency;
 #[doc(inline)]
@@ -45,7 +45,7 @@ pub use replicarium_course::{self as exercise, glossary};
 #[doc(inline)]
 pub use replicarium_durability as durability;
 #[doc(inline)]
-pub use replicarium_engine::world::ledger::Verdict;
+pub use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
 #[doc(inline)]
 pub use replicarium_engine::{client, event, notation, sim, text};
 #[cfg(feature = "app")]

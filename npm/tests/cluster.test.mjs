@@ -200,3 +200,22 @@ test("a cluster's methods work as callbacks, and with a trailing undefined", () 
   cluster.kill("S5", undefined);
   assert.deepEqual(cluster.copies("a"), ["S1"]);
 });
+
+test("a service takes its options, and answers with its server and its text", () => {
+  const cluster = withFile(3);
+  cluster.addService("web", { servers: ["S2", "S3"], mode: "active-active", reads: "a", readFrom: "nearest", capacity: 10, queue: 0 });
+  cluster.setInstances("web", 1, "S3");
+  assert.deepEqual(cluster.instances("web"), ["S2"]);
+  assert.deepEqual(cluster.wait(cluster.startCall("web")), { server: "S2", text: "one", isStale: false });
+  assert.equal(cluster.serviceVerdict("web"), "one failure from down");
+  cluster.setTraffic("web", 11);
+  assert.equal(cluster.serviceVerdict("web"), "overloaded");
+  cluster.changeService("web", { capacity: "unlimited" });
+  const [report] = cluster.session().services();
+  assert.deepEqual(report.singlePoints, [{ server: "S2", verdict: "down", cause: "its only instance is down" }]);
+  assert.throws(() => cluster.addService("shop", { instance: 2 }), { kind: "invalid", reason: /instances/ });
+  assert.throws(() => cluster.setTraffic("web", -1), { kind: "invalid" });
+  cluster.removeService("web");
+  assert.throws(() => cluster.call("web"), { kind: "invalid" });
+  assert.equal(cluster.wait(cluster.startReadFrom("S3", "a")), "one");
+});

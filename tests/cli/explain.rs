@@ -160,7 +160,7 @@ fn why_needs_no_name_if_only_one_file_has_a_problem() {
     assert!(why_at("1.5 s").out.starts_with("b: lost after it was acknowledged\n"));
     assert_eq!(
         why_at("3 s").refusal(),
-        "several files have a problem; name one after the scenario, such as \"a\" or \"b\""
+        "several files or services have a problem; name one after the scenario, such as \"a\" or \"b\""
     );
 }
 

@@ -155,7 +155,7 @@ fn a_run_names_a_stopped_service_and_an_unfinished_removal() {
         at = [{ time = '1 s', kill = 'S1' }]";
     fs::write(&path, scenario).unwrap();
     let after = |command| replicarium(&["run", path.to_str().unwrap(), "--do", command]).out;
-    assert!(after("2 s: kill S2").contains("The service web has no running instance."));
+    assert!(after("2 s: kill S2").contains("web is down: all its instances are down."));
     let out = after("2 s: remove S2");
-    assert!(out.contains("The removal of S2 has not finished.") && !out.contains("no running instance"), "{out}");
+    assert!(out.contains("The removal of S2 has not finished.") && !out.contains("web is down"), "{out}");
 }

@@ -310,6 +310,12 @@ impl Session {
         self.read(|session| to_js(&LedgerReport::from(&session.ledger())))
     }
 
+    /// The services, each with its verdict and its single points of failure. They come from trials in copies of the run.
+    #[wasm_bindgen(unchecked_return_type = "ServiceReport[]")]
+    pub fn services(&self) -> Result<JsValue, Error> {
+        self.read(|session| to_js(&replicarium_report::ServiceReport::all(session)))
+    }
+
     /// The backups, and what each holds.
     #[wasm_bindgen(unchecked_return_type = "BackupReport[]")]
     pub fn backups(&self) -> Result<JsValue, Error> {

@@ -24,6 +24,9 @@ export type WriteAckWhen = "received" | "in memory" | "on disk" | "applied";
 /** How many servers an operation waits for where there is no leader. */
 export type QuorumSize = "majority" | "all" | number;
 
+/** Which instances of a service serve: only the primary, or all. */
+export type ServiceMode = "active-standby" | "active-active";
+
 /** Each command by its name, as in the entries of `[[at]]` of a scenario. */
 export interface Commands {
     /** Adds a server; by default in the first zone with the fewest servers. */
@@ -44,6 +47,16 @@ export interface Commands {
     merge: string | { file: string; add?: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client calls the service with this name. */
     call: string | { service: string };
+    /** Adds a service. The cluster places its instances. */
+    add_service: { service: string; instances?: number; servers?: ServerName[]; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number };
+    /** Removes the service with this name. */
+    remove_service: string;
+    /** Sets how many instances a service has. `server` names the one that gains or loses an instance. */
+    set_instances: { service: string; instances: number; server?: ServerName };
+    /** Changes options of a service. */
+    set_service: { service: string; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number };
+    /** Starts, changes or stops a steady stream of calls per second. */
+    traffic: { service: string; rate: number };
     /** This server stops at once; its disk is kept. */
     crash: ServerName | CoordinatorName | (ServerName | CoordinatorName)[];
     /** This server's process stops at once; its disk and its page cache are kept. */

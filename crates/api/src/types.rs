@@ -47,6 +47,7 @@ mod tests {
             "Merge",
             "Edit",
             "Call",
+            "AddService",
             "Rot",
             "DiskCondition",
             "ClockSkew",

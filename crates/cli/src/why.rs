@@ -7,6 +7,7 @@ use clap::Args;
 use replicarium_consistency::{Answer, Level};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text;
+use replicarium_engine::world::ServiceDescription;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_report::{RemedyReport, StepReport, TroubleLabel, WhyReport};
 use replicarium_session::analysis::{CauseSearch, Remedies, WhyError};
@@ -30,7 +31,7 @@ const NOT_EXAMINED: &str = "Earlier failures and other faults were not examined.
 pub struct Arguments {
     #[command(flatten)]
     choice: Choice,
-    /// The file to explain. Defaults to the only file that has a problem.
+    /// The file or the service to explain. Defaults to the only one that has a problem.
     file: Option<String>,
     /// The random seed. Defaults to the seed of the link or scenario.
     #[arg(long, value_name = "S", value_parser = value::seed)]
@@ -106,18 +107,31 @@ fn default_file(host: &dyn Host, session: &Session) -> Result<Option<String>> {
     // A file whose first write reached no server has no row in the ledger.
     let requested = view.operations.into_iter().map(|operation| operation.name.to_string());
     let mut files: BTreeSet<String> = view.ledger.rows.iter().map(|row| row.name.clone()).chain(requested).collect();
-    if files.len() == 1 && view.ledger.rows.len() == 1 {
+    let world = session.world();
+    let services: Vec<_> = world.service_names().filter_map(|name| world.describe_service(name)).collect();
+    if files.len() == 1 && view.ledger.rows.len() == 1 && services.is_empty() {
         return Ok(files.pop_first());
     }
+    files.retain(|file| services.iter().all(|service| service.name != *file));
     let mut troubled: Vec<String> = files
         .into_iter()
         .take_while(|_| !host.is_interrupted())
         .filter(|file| CauseSearch::new(session, file).is_ok())
         .take(SUGGESTED_FILES_LIMIT)
         .collect();
+    // The explanation of a service includes that of its file.
+    let files_in_trouble = troubled.clone();
+    let reads_them_all = |service: &&ServiceDescription| {
+        files_in_trouble.iter().all(|file| service.reads.is_some_and(|read| session.file_name(read) == file))
+    };
+    let services = services.iter().filter(reads_them_all).map(|service| service.name.clone());
+    let services: Vec<String> = services.filter(|name| CauseSearch::new(session, name).is_ok()).collect();
+    if !services.is_empty() {
+        troubled = services;
+    }
     if troubled.len() > 1 {
         let names: Vec<String> = troubled.iter().map(|file| text::quoted(file)).collect();
-        bail!("several files have a problem; name one after the scenario, such as {}", names.join(" or "));
+        bail!("several files or services have a problem; name one after the scenario, such as {}", names.join(" or "));
     }
     Ok(troubled.pop())
 }
@@ -161,7 +175,11 @@ fn report_healthy(arguments: &Arguments, target: Output<'_>, session: &Session, 
             sentences = vec![advice.to_string(), "Nothing else is wrong with it now.".to_owned()];
         }
     }
-    sentences.push(limits(session, Some(file)));
+    if let Some(service) = session.service_row(file) {
+        sentences = vec![service.reason, "No call has failed or was slow.".to_owned()];
+    } else {
+        sentences.push(limits(session, Some(file)));
+    }
     report_no_explanation(arguments, target, Some(file), &session.named(sentences.join(" ")), false)?;
     Ok(ExitStatus::Success)
 }
@@ -173,7 +191,9 @@ fn report_all_healthy(arguments: &Arguments, target: Output<'_>, session: &Sessi
     } else {
         "Nothing is wrong with any file now.".to_owned()
     };
-    report_no_explanation(arguments, target, None, &format!("{answer} {}", limits(session, None)), false)?;
+    let services = session.service_rows().into_iter().map(|service| service.reason);
+    let sentences: Vec<String> = [answer].into_iter().chain(services).chain([limits(session, None)]).collect();
+    report_no_explanation(arguments, target, None, &sentences.join(" "), false)?;
     Ok(ExitStatus::Success)
 }
 
@@ -212,7 +232,7 @@ fn report_no_explanation(
 /// A "did you mean" hint for an unknown file name.
 fn suggestion(session: &Session, file: &str) -> String {
     let rows = session.view().ledger.rows;
-    let names = rows.iter().map(|row| row.name.as_str());
+    let names = rows.iter().map(|row| row.name.as_str()).chain(session.world().service_names());
     suggest::nearest(file, names).map_or_else(String::new, |meant| format!("; did you mean {}?", text::quoted(meant)))
 }
 

@@ -4,13 +4,18 @@ use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::GroupPlacement;
 use replicarium_engine::sim::{FileId, GroupId, ServerId};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{Advice, FileDescription, HolderView, MAIN_GROUP, ServerStatus, World};
+use replicarium_engine::world::{
+    Advice, FileDescription, HolderView, MAIN_GROUP, ServerStatus, ServiceDescription, World,
+};
 
 use crate::outcome::is_lost;
 
 pub(crate) fn of_cluster(world: &World) -> Option<String> {
     if world.is_restoring() {
         return Some("a restore is running".to_owned());
+    }
+    if let Some(lag) = world.service_names().find_map(|name| recovery_of_service(world, name)) {
+        return Some(lag);
     }
     if world.files().next().is_none() {
         return running_servers(world).find_map(|server| of_server(world, server));
@@ -38,8 +43,40 @@ pub(crate) fn of_file(world: &World, file: FileId) -> Option<String> {
     Some(with_advice(lag, world.advice(file.file)))
 }
 
+/// Until a service takes calls, and each of its running servers knows that it has an instance.
+pub(crate) fn of_service(world: &World, name: &str) -> Option<String> {
+    if let Some(cause) = world.service_outage(name) {
+        return Some(cause);
+    }
+    let members = world.group_status(world.group_named(name)?)?.members;
+    let service = world.describe_service(name)?;
+    let started = if service.shares_load { &service.active } else { &members };
+    let starting = service.servers.iter().find(|server| world.is_up(**server) && !started.contains(server));
+    let stopping = service.active.iter().find(|server| !service.servers.contains(server));
+    starting
+        .map(|server| format!("{server} has not started its instance"))
+        .or_else(|| Some(format!("{} still takes calls", stopping?)))
+}
+
+/// A failover or a replacement that needs no operator.
+fn recovery_of_service(world: &World, name: &str) -> Option<String> {
+    let service = world.describe_service(name).filter(|service| service.wanted.is_some())?;
+    if let Some(killed) = world.awaited_replacement(service.id) {
+        return Some(format!("no server has taken over the instance of {name} from {killed}"));
+    }
+    let lag = of_service(world, name)?;
+    world.lasting_service_trouble(name).is_none().then(|| format!("{name} is not ready, because {lag}"))
+}
+
 pub(crate) fn of_removal(world: &World, server: ServerId) -> Option<String> {
     world.servers().find(|other| *other == server)?;
+    let is_last = |service: &ServiceDescription| {
+        service.servers.contains(&server)
+            && service.servers.iter().all(|other| *other == server || !world.is_up(*other))
+    };
+    if let Some(service) = world.service_names().filter_map(|name| world.describe_service(name)).find(is_last) {
+        return Some(format!("{server} runs the last instance of {}. Give it another one, or remove it", service.name));
+    }
     let has_file =
         |file: &FileId| world.group_of(*file).is_some_and(|group| world.copy_on_disk(server, group, *file).is_some());
     let advice = world.files().filter(has_file).find_map(|file| world.advice(file));

@@ -7,5 +7,5 @@ mod error;
 mod lag;
 mod outcome;
 
-pub use cluster::{Builder, Cluster, Request};
+pub use cluster::{Builder, Cluster, Request, Response, ServiceOptions};
 pub use error::{Error, ErrorKind};

@@ -15,6 +15,17 @@ pub(crate) struct Operation {
     pub id: OperationId,
     pub kind: OperationKind,
     pub file: FileId,
+    /// Whether it names the only server that its client may ask.
+    pub is_via: bool,
+}
+
+/// What a client got. Only a call has more than bytes.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Reply {
+    /// They are empty for a write.
+    pub bytes: Vec<u8>,
+    pub server: String,
+    pub is_stale: bool,
 }
 
 /// Whether a file's current contents are lost. The ledger's verdict also remembers losses that were overwritten since.
@@ -42,11 +53,13 @@ fn after_cause(advice: &Advice) -> String {
 }
 
 impl Operation {
-    /// The bytes that it read, which are empty for a write. Call it at the moment when the operation ends.
-    pub fn result(self, session: &Session, outcome: &Outcome) -> Result<Vec<u8>, Error> {
+    /// Call it at the moment when the operation ends.
+    pub fn result(self, session: &Session, outcome: &Outcome) -> Result<Reply, Error> {
         match outcome {
-            Outcome::Done(_) | Outcome::Served => Ok(Vec::new()),
-            Outcome::Found(copy) => self.value(session, copy.as_ref()),
+            Outcome::Done(_) => Ok(Reply::default()),
+            Outcome::Served => self.response(session),
+            Outcome::Found(copy) => Ok(Reply { bytes: self.value(session, copy.as_ref())?, ..Reply::default() }),
+            Outcome::Refused(_) if self.kind == OperationKind::Call => Err(self.failed_call(session)),
             Outcome::Unknown => {
                 Err(self.failure(session, ErrorKind::OutcomeUnknown, "may or may not have been applied"))
             }
@@ -56,6 +69,39 @@ impl Operation {
             Outcome::Refused(Refusal::Corrupt) => Err(self.failure(session, ErrorKind::Corrupt, "failed")),
             Outcome::Refused(_) => Err(self.failure(session, ErrorKind::Unavailable, "failed")),
         }
+    }
+
+    fn response(self, session: &Session) -> Result<Reply, Error> {
+        let Some(call) = session.world().call_view(self.id) else { return Ok(Reply::default()) };
+        let content = call.copy.and_then(|copy| copy.content);
+        let bytes = content.as_ref().map(|content| content.bytes().to_vec()).unwrap_or_default();
+        if content.as_ref().is_some_and(Content::is_corrupt) {
+            let reason = format!("The call to {} returned corrupt data.", session.file_name(self.file));
+            return Err(Error::new(ErrorKind::Corrupt, reason).with_values(vec![bytes]));
+        }
+        let server = call.server.map(|server| session.names().label(server)).unwrap_or_default();
+        Ok(Reply { bytes, server, is_stale: call.is_stale })
+    }
+
+    /// While the trouble lasts, the ledger's line has its cause and the advice.
+    fn failed_call(self, session: &Session) -> Error {
+        let world = session.world();
+        let name = session.file_name(self.file);
+        let trouble = world.service_trouble(name);
+        let file = world.describe_service(name).and_then(|service| service.reads);
+        let lacks_file = trouble.as_ref().is_some_and(|trouble| trouble.lacks_file);
+        let kind = if lacks_file && file.is_some_and(|file| is_lost(world, file)) {
+            ErrorKind::Lost
+        } else {
+            ErrorKind::Unavailable
+        };
+        let reason = match trouble.and_then(|_| session.service_row(name)) {
+            Some(row) => format!(". {}", row.reason),
+            None => session
+                .failure(self.id)
+                .map_or(".".to_owned(), |cause| session.named(format!(": {}.", cause.in_the_past()))),
+        };
+        Error::new(kind, format!("The call to {name} failed{reason}"))
     }
 
     fn failure(self, session: &Session, kind: ErrorKind, what_happened: &str) -> Error {
@@ -71,7 +117,11 @@ impl Operation {
             return Error::new(kind, format!("The {noun} of {file} {what_happened}: no server was running."));
         }
         let advice = session.advice(self.file).filter(|advice| advice.blocker.stops_requests());
-        let advice = advice.map(|advice| session.named(after_cause(&advice))).unwrap_or_default();
+        let asks_primary = self.is_via && self.kind == OperationKind::Read && world.asks_primary(self.id);
+        let has_leader = || world.describe(self.file).is_some_and(|file| file.leader.is_some());
+        let hint = (asks_primary && has_leader())
+            .then(|| " To read a replica's own copy, use from instead of via.".to_owned());
+        let advice = advice.map(|advice| session.named(after_cause(&advice))).or(hint).unwrap_or_default();
         let cause = session.failure(self.id).map(|cause| format!(": {}", session.named(cause.in_the_past())));
         Error::new(kind, format!("The {noun} of {file} {what_happened}{}.{advice}", cause.unwrap_or_default()))
     }

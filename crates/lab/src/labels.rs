@@ -305,7 +305,7 @@ pub(crate) fn entry_setting_name(scenario: &Scenario, key: &str) -> Option<Strin
         "files" => scenario.files.get(index)?.0.clone(),
         "clients" => format!("C{number}"),
         "servers" => format!("S{number}"),
-        "services" => scenario.settings.services.get(index)?.name.clone(),
+        "services" => scenario.declared_services().into_iter().nth(index)?,
         _ => return None,
     };
     Some(format!("{} of {name}", field.replace(['.', '_'], " ")))

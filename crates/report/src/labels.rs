@@ -1,6 +1,7 @@
 //! JSON labels for the enums that have no keywords in the scenario format.
 
 use replicarium_engine::notation::labels;
+use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Importance, MessageKind, OperationKind, OutcomeView, Role};
 use replicarium_session::Fulfilment;
 use replicarium_session::analysis::{Harm, Judgement, Landmark, Mood, Trouble};
@@ -146,9 +147,11 @@ labels!(
     "stops writes" => StopsWrites = Harm::StopsWrites,
     /// A service answers no calls.
     "stops service" => StopsService = Harm::StopsService,
+    /// A service answers, but gets more calls than it can serve.
+    "overloads service" => OverloadsService = Harm::OverloadsService,
 );
 labels!(
-    /// What is wrong with a file.
+    /// What is wrong with a file or a service.
     TroubleLabel(Trouble):
     /// An acknowledged write is lost.
     "lost after it was acknowledged" => Lost = Trouble::Lost,
@@ -168,6 +171,22 @@ labels!(
     "diverged" => Diverged = Trouble::Diverged,
     /// Its contents include one edit more than once.
     "applied twice" => AppliedTwice = Trouble::AppliedTwice,
+    /// A service gets more calls than its active instances can serve.
+    "overloaded" => Overloaded = Trouble::Overloaded,
+    /// A call succeeded, but so late that its client had sent it again.
+    "slow" => Slow = Trouble::Slow,
+);
+labels!(
+    /// The state of a service.
+    ServiceVerdictLabel(ServiceVerdict):
+    /// Calls succeed, also after the kill of any one server.
+    "up" => Up = ServiceVerdict::Up,
+    /// Calls succeed, but the kill of one server would stop them.
+    "one failure from down" => AtRisk = ServiceVerdict::AtRisk,
+    /// It gets more calls than its active instances can serve.
+    "overloaded" => Overloaded = ServiceVerdict::Overloaded,
+    /// Calls fail, or wait for a failover.
+    "down" => Down = ServiceVerdict::Down,
 );
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]

@@ -22,6 +22,7 @@ mod named;
 mod names;
 mod scenario;
 mod search;
+mod service;
 mod step;
 mod view;
 mod violation;
@@ -41,7 +42,7 @@ pub use export::{figures_csv, json_lines, write_events, write_json_lines};
 pub use grade::{CriterionReport, GradeReport};
 pub use labels::{
     FulfilmentLabel, HarmLabel, ImportanceLabel, JudgementLabel, LandmarkLabel, MessageLabel, MoodLabel,
-    OperationLabel, OutcomeLabel, RoleLabel, TroubleLabel,
+    OperationLabel, OutcomeLabel, RoleLabel, ServiceVerdictLabel, TroubleLabel,
 };
 pub use ledger::{CopyReport, LedgerReport, LedgerRowReport};
 pub use metrics::{
@@ -53,6 +54,7 @@ use replicarium_engine::sim::{NodeId, Span, Time};
 pub use replicarium_scenario::{Health, StatusLabel, VerdictLabel};
 pub use scenario::{ScenarioReport, TryReport};
 pub use search::{CounterexampleReport, CoverageReport, SearchRemedyReport, SearchReport, SearchStepReport};
+pub use service::{ServiceReport, SinglePointReport};
 pub use step::StoryStepReport;
 pub use view::{
     CoordinatorReport, FileCopyReport, GroupReport, LinkReport, MessageReport, OperationReport, PolicyRow,

@@ -244,7 +244,7 @@ impl MetricsReport {
 }
 
 fn can_fail_over(session: &Session) -> bool {
-    let services = &session.scenario().settings.services;
+    let services = &session.settings().services;
     let has_primary = !session.world().serves_only() && session.description().has_leader();
     has_primary || services.iter().any(|service| !service.protocol.all_answer())
 }

@@ -20,10 +20,11 @@ use crate::sections::bad_value::{BadValueForm, bad_values};
 use crate::sections::chaos::ChaosForm;
 use crate::sections::client::ClientForm;
 use crate::sections::cluster;
-use crate::sections::cluster::{ClusterForm, DiskForm, FileForm, NetworkForm, ServiceForm};
+use crate::sections::cluster::{ClusterForm, DiskForm, FileForm, NetworkForm};
 use crate::sections::durability::DurabilityForm;
 use crate::sections::expect::ExpectForm;
 use crate::sections::plan::AtForm;
+use crate::sections::service::{DeclaredService, ServiceForm};
 use crate::sections::step::{StepForm, steps};
 use crate::sections::tries::{TryForm, TryNumber, VARIATION};
 use crate::syntax::document::{self, Document, Override};
@@ -83,7 +84,7 @@ struct ScenarioForm {
     /// The clients. By default there is one, without a workload.
     #[serde(default)]
     clients: Vec<ClientForm>,
-    /// Stateless redundant services.
+    /// Redundant services, which clients call.
     #[serde(default)]
     services: Vec<ServiceForm>,
     /// The files that exist when the scenario starts.
@@ -183,6 +184,12 @@ pub(crate) fn backups(scenario: &Scenario) -> Vec<BackupSettings> {
     form.and_then(|form| backup::settings(&form.backups, usize::MAX).ok()).unwrap_or_default()
 }
 
+/// A scenario's `[[services]]`. One that was not parsed from its text has none.
+pub(crate) fn services(scenario: &Scenario) -> Vec<DeclaredService> {
+    let forms = form_with(scenario, &["services"]).map(|form| form.services).unwrap_or_default();
+    forms.iter().map(|form| DeclaredService { name: form.name.clone(), commands: form.commands() }).collect()
+}
+
 pub(crate) fn workload_files(scenario: &Scenario) -> Vec<String> {
     form_with(scenario, &["workload_files"]).map(|form| form.workload_files).unwrap_or_default()
 }
@@ -216,8 +223,9 @@ pub fn unknown_setting(scenario: &Scenario, key: &str) -> Option<ScenarioError> 
 
 fn keeping_file_names(mut names: Names, scenario: &Scenario) -> Names {
     if !names.is_empty() {
-        let services = scenario.settings.services.iter().map(|service| &service.name);
-        scenario.file_names().iter().chain(services).for_each(|file| names.keep_file_name(file));
+        let planned = scenario.plan.iter().filter_map(|timed| timed.command.service()).map(str::to_owned);
+        let services = scenario.declared_services().into_iter().chain(planned);
+        scenario.file_names().into_iter().chain(services).for_each(|file| names.keep_file_name(&file));
     }
     names
 }
@@ -360,7 +368,7 @@ impl ScenarioForm {
         let run = if overrides.is_empty() { None } else { on };
         let of_this_run: Vec<_> = (1..).zip(&steps).filter(|(_, step)| step.variation == run).collect();
         let names = keeping_file_names(self.names.clone(), &scenario);
-        references::check(&scenario, &fields, &expect, &of_this_run)
+        references::check(&scenario, &self.services, &fields, &expect, &of_this_run)
             .map_err(|problem| Problem::new(problem.field, names.apply(problem.message)))?;
         let steps = if overrides.is_empty() { steps } else { Vec::new() };
         // An override may take a file away.
@@ -393,7 +401,9 @@ impl ScenarioForm {
         };
         // A plan that was written for another protocol keeps the coordinator that it names.
         let mut planned = plan.iter().chain(tries.iter().flat_map(|one| &one.added));
-        let settings = self.settings(planned.any(|timed| timed.command.targets_coordinator()))?;
+        let needs_coordinator =
+            |command: &Command| command.targets_coordinator() || matches!(command, Command::AddService { .. });
+        let settings = self.settings(planned.any(|timed| needs_coordinator(&timed.command)))?;
         let chaos = self.chaos.as_ref().map(|form| form.chaos(&settings, until)).transpose()?;
         Ok(Scenario {
             slug: slug(file.name),
@@ -491,11 +501,9 @@ impl ScenarioForm {
             service_time: self.cluster.service_time()?,
             ring: self.cluster.ring(),
             clients,
-            services: self.services.iter().map(ServiceForm::settings).collect(),
+            services: self.services.iter().filter_map(ServiceForm::settings).collect(),
         };
-        Ok(WorldSettings {
-            coordinators: self.cluster.coordinators(settings.needs_coordinator(), plan_names_coordinator)?,
-            ..settings
-        })
+        let is_needed = settings.needs_coordinator() || !self.services.is_empty();
+        Ok(WorldSettings { coordinators: self.cluster.coordinators(is_needed, plan_names_coordinator)?, ..settings })
     }
 }

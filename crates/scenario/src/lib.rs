@@ -181,6 +181,18 @@ impl Scenario {
         (reader().backups)(self)
     }
 
+    /// The commands that set up its services once its files are written. If it has services, this parses its text again.
+    #[must_use]
+    pub fn service_commands(&self) -> Vec<Command> {
+        (reader().services)(self).into_iter().flat_map(|service| service.commands).collect()
+    }
+
+    /// The names in its `[[services]]`, in their order. If it has any, this parses its text again.
+    #[must_use]
+    pub fn declared_services(&self) -> Vec<String> {
+        (reader().services)(self).into_iter().map(|service| service.name).collect()
+    }
+
     /// The names that it gives to the first files of its workloads. If it has any, this parses its text again.
     #[must_use]
     pub fn workload_files(&self) -> Vec<String> {

@@ -17,7 +17,7 @@ pub const OPENING_SIZE_LIMIT_BYTES: u64 = 16 * 1024 * 1024;
 /// The maximum number of clients.
 pub const CLIENTS_LIMIT: usize = 100;
 /// The maximum number of services.
-pub const SERVICES_LIMIT: usize = 20;
+pub const SERVICES_LIMIT: usize = replicarium_engine::world::SERVICES_LIMIT;
 /// The maximum rate of a workload, in operations per second.
 pub const RATE_LIMIT_PER_SECOND: u32 = 10_000;
 /// The longest run, counted from when the learner enters: an hour of virtual time.

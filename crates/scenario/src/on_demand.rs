@@ -1,7 +1,7 @@
 //! Lets a split Wasm program leave the reader of scenarios out of its first download.
 //!
 //! Until [`load_reader`] is called, such a program has only [`Scenario::free_play`]. That scenario has no names, steps,
-//! backups or workloads, so nothing is missing from it. Asking about any other scenario panics.
+//! backups, services or workloads, so nothing is missing from it. Asking about any other scenario panics.
 
 use std::sync::OnceLock;
 
@@ -9,6 +9,7 @@ use replicarium_engine::notation::Names;
 use replicarium_engine::replication::IS_SPLIT;
 use replicarium_engine::world::BackupSettings;
 
+use crate::sections::service::DeclaredService;
 use crate::syntax::legacy;
 use crate::{Override, Presentation, Scenario, ScenarioError, ScenarioPlace, file};
 
@@ -19,6 +20,7 @@ pub(crate) struct Reader {
     pub presentation: fn(&Scenario) -> Presentation,
     pub names: fn(&Scenario) -> Names,
     pub backups: fn(&Scenario) -> Vec<BackupSettings>,
+    pub services: fn(&Scenario) -> Vec<DeclaredService>,
     pub workload_files: fn(&Scenario) -> Vec<String>,
     pub engine_notice: fn(&str) -> Option<String>,
 }
@@ -28,6 +30,7 @@ const WHOLE: Reader = Reader {
     presentation: file::presentation,
     names: file::names,
     backups: file::backups,
+    services: file::services,
     workload_files: file::workload_files,
     engine_notice: legacy::engine_notice,
 };
@@ -37,6 +40,7 @@ const NOT_LOADED: Reader = Reader {
     presentation: |scenario| empty_in_free_play(&scenario.source),
     names: |scenario| empty_in_free_play(&scenario.source),
     backups: |scenario| empty_in_free_play(&scenario.source),
+    services: |scenario| empty_in_free_play(&scenario.source),
     workload_files: |scenario| empty_in_free_play(&scenario.source),
     engine_notice: empty_in_free_play,
 };
@@ -90,6 +94,7 @@ mod tests {
                 (reader.presentation)(&scenario),
                 (reader.names)(&scenario),
                 (reader.backups)(&scenario),
+                (reader.services)(&scenario),
                 (reader.workload_files)(&scenario),
                 (reader.engine_notice)(&scenario.source),
             )

@@ -2,8 +2,8 @@
 
 use replicarium_engine::replication::{Answer, Copy};
 use replicarium_engine::sim::{Content, FileId, NodeId, ServerId};
-use replicarium_engine::world::{EventKind, MessageKind, MessageView, OperationView, View};
-use replicarium_session::Session;
+use replicarium_engine::world::{Event, EventKind, MessageKind, MessageView, OperationView, View};
+use replicarium_session::{Session, Subject};
 
 /// The label of a reply that only confirms its request.
 pub(crate) const OK: &str = "ok";
@@ -39,10 +39,21 @@ impl Reply {
             Answer::Siblings(siblings) if siblings.len() > 1 => Self::Other("siblings"),
             Answer::Siblings(siblings) => found(siblings.first().map(|only| &only.copy))?,
             Answer::NotPrimary | Answer::Redirect { .. } => Self::Other("not me"),
+            Answer::ServedWith { read, copy } => Self::Contents(
+                session.events().about(Subject::Operation(*read)).find_map(file_of_start)?,
+                copy.content.clone()?,
+            ),
+            Answer::FileUnavailable { .. } => Self::Other("no file"),
+            Answer::Overloaded => Self::Other("too busy"),
             Answer::NotConfirmed => Self::Other("unconfirmed"),
             Answer::SteppedDown | Answer::TooFewInSync | Answer::DiskFull | Answer::Corrupt => Self::Other("refused"),
         })
     }
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "a list of events yields them by value")]
+fn file_of_start(event: Event) -> Option<FileId> {
+    if let EventKind::OperationStarted { file, .. } = event.kind { Some(file) } else { None }
 }
 
 /// The server whose reply has completed an operation. None if it has failed, or is still waiting.

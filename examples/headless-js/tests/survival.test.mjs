@@ -11,6 +11,17 @@ test("a file survives its primary", () => {
   assert.equal(cluster.read("notes.txt"), "Meet at 5");
 });
 
+test("a standby takes over the website", () => {
+  const cluster = new Cluster(3);
+  cluster.write("notes.txt", "Meet at 7");
+  cluster.addService("web", { instances: 2, reads: "notes.txt" });
+  const first = cluster.call("web");
+  cluster.kill(first.server);
+  const second = cluster.call("web");
+  assert.notEqual(second.server, first.server);
+  assert.equal(second.text, "Meet at 7");
+});
+
 test("asynchronous replication can lose a write", () => {
   const cluster = new Cluster({ servers: 2, settings: { "protocol.acks": "none" } });
   cluster.write("order.txt", "Placed");

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use replicarium::{Cluster, Error, ErrorKind};
+use replicarium::{Cluster, Error, ErrorKind, ServiceOptions};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test(unsupported = test)]
@@ -24,6 +24,19 @@ fn asynchronous_replication_can_lose_a_write() -> Result<(), Error> {
     cluster.write("order.txt", "Paid")?;
     cluster.kill("S1")?;
     assert_eq!(cluster.read("order.txt").unwrap_err().kind(), ErrorKind::Lost);
+    Ok(())
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_standby_takes_over_the_website() -> Result<(), Error> {
+    let mut cluster = Cluster::new(3)?;
+    cluster.write("notes.txt", "Meet at 7")?;
+    cluster.add_service("web", &ServiceOptions::new().instances(2).reads("notes.txt"))?;
+    let first = cluster.call("web")?;
+    cluster.kill(&first.server)?;
+    let second = cluster.call("web")?;
+    assert_ne!(second.server, first.server);
+    assert_eq!(second.text, "Meet at 7");
     Ok(())
 }
 

@@ -5,6 +5,7 @@ mod errors;
 mod idle_files;
 mod random;
 mod remedies;
+mod services;
 
 use replicarium::cluster::Builder;
 use replicarium::session::Session;

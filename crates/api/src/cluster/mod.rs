@@ -2,11 +2,12 @@
 
 mod failure;
 mod options;
+mod services;
 
 use std::sync::{Arc, Mutex};
 
 use js_sys::{Error, Uint8Array};
-use replicarium_cluster::{Cluster as Inner, Request};
+use replicarium_cluster::{Cluster as Inner, Request, Response};
 use replicarium_scenario::VerdictLabel;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -21,12 +22,14 @@ const TYPES: &str = include_str!("types.d.ts");
 
 const FILE: &str = "the file name";
 const NODE: &str = "the node";
+const SERVICE: &str = "the service";
 const SERVER: &str = "the server";
 
 enum AnyRequest {
     Change(Request<()>),
     Text(Request<String>),
     Bytes(Request<Vec<u8>>),
+    Call(Request<Response>),
 }
 
 #[wasm_bindgen(skip_typescript)]
@@ -40,6 +43,7 @@ impl ClusterRequest {
             AnyRequest::Change(request) => request.is_done(),
             AnyRequest::Text(request) => request.is_done(),
             AnyRequest::Bytes(request) => request.is_done(),
+            AnyRequest::Call(request) => request.is_done(),
         }
     }
 }
@@ -50,7 +54,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    fn call<T>(&self, call: impl FnOnce(&mut Inner) -> Result<T, Failure>) -> Result<T, Failure> {
+    fn run<T>(&self, call: impl FnOnce(&mut Inner) -> Result<T, Failure>) -> Result<T, Failure> {
         let in_use = |_| error("this cluster is in the middle of another call");
         guarded(|| call(&mut *self.inner.try_lock().map_err(in_use)?))
     }
@@ -65,7 +69,7 @@ macro_rules! forward {
                 #[wasm_bindgen(js_name = $js_name)]
                 pub fn $name(&self, $($argument: &JsValue),*) -> Result<$result, Failure> {
                     $(let $argument = text($argument, concat!("the argument `", stringify!($argument), "`"))?;)*
-                    self.call(|cluster| Ok(cluster.$name($(&$argument),*)?))
+                    self.run(|cluster| Ok(cluster.$name($(&$argument),*)?))
                 }
             )*
         }
@@ -82,6 +86,8 @@ forward! {
     settle = settle() -> ();
     copies = copies(file) -> Vec<String>;
     primary = primary(file) -> Option<String>;
+    removeService = remove_service(service) -> ();
+    instances = instances(service) -> Vec<String>;
     link = link() -> String;
     kill = kill(server) -> ();
     crash = crash(node) -> ();
@@ -117,33 +123,38 @@ impl Cluster {
     }
 
     pub fn write(&self, file: &JsValue, contents: &JsValue) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.write(&text(file, FILE)?, convert::contents(contents)?)?))
+        self.run(|cluster| Ok(cluster.write(&text(file, FILE)?, convert::contents(contents)?)?))
     }
 
     #[wasm_bindgen(js_name = startWrite)]
     pub fn start_write(&self, file: &JsValue, contents: &JsValue) -> Result<ClusterRequest, Failure> {
-        let request =
-            self.call(|cluster| Ok(cluster.start_write(&text(file, FILE)?, convert::contents(contents)?)?))?;
+        let request = self.run(|cluster| Ok(cluster.start_write(&text(file, FILE)?, convert::contents(contents)?)?))?;
         Ok(ClusterRequest(AnyRequest::Change(request)))
     }
 
     #[wasm_bindgen(js_name = startRead)]
     pub fn start_read(&self, file: &JsValue) -> Result<ClusterRequest, Failure> {
-        self.call(|cluster| Ok(ClusterRequest(AnyRequest::Text(cluster.start_read(&text(file, FILE)?)?))))
+        self.run(|cluster| Ok(ClusterRequest(AnyRequest::Text(cluster.start_read(&text(file, FILE)?)?))))
+    }
+
+    #[wasm_bindgen(js_name = startReadFrom)]
+    pub fn start_read_from(&self, server: &JsValue, file: &JsValue) -> Result<ClusterRequest, Failure> {
+        let request = self.run(|cluster| Ok(cluster.start_read_from(&text(server, SERVER)?, &text(file, FILE)?)?))?;
+        Ok(ClusterRequest(AnyRequest::Text(request)))
     }
 
     #[wasm_bindgen(js_name = startReadBytes)]
     pub fn start_read_bytes(&self, file: &JsValue) -> Result<ClusterRequest, Failure> {
-        self.call(|cluster| Ok(ClusterRequest(AnyRequest::Bytes(cluster.start_read_bytes(&text(file, FILE)?)?))))
+        self.run(|cluster| Ok(ClusterRequest(AnyRequest::Bytes(cluster.start_read_bytes(&text(file, FILE)?)?))))
     }
 
     #[wasm_bindgen(js_name = startDelete)]
     pub fn start_delete(&self, file: &JsValue) -> Result<ClusterRequest, Failure> {
-        self.call(|cluster| Ok(ClusterRequest(AnyRequest::Change(cluster.start_delete(&text(file, FILE)?)?))))
+        self.run(|cluster| Ok(ClusterRequest(AnyRequest::Change(cluster.start_delete(&text(file, FILE)?)?))))
     }
 
     pub fn start(&self, command: JsValue) -> Result<ClusterRequest, Failure> {
-        let request = self.call(|cluster| match command.as_string() {
+        let request = self.run(|cluster| match command.as_string() {
             Some(line) => Ok(cluster.start(&line)?),
             None => Ok(cluster.start_commands(convert::commands(command, cluster.session())?)?),
         })?;
@@ -151,112 +162,159 @@ impl Cluster {
     }
 
     pub fn wait(&self, request: &ClusterRequest) -> Result<JsValue, Failure> {
-        self.call(|cluster| match &request.0 {
+        self.run(|cluster| match &request.0 {
             AnyRequest::Change(request) => Ok(cluster.wait(request).map(|()| JsValue::UNDEFINED)?),
             AnyRequest::Text(request) => Ok(cluster.wait(request)?.into()),
             AnyRequest::Bytes(request) => Ok(Uint8Array::from(cluster.wait(request)?.as_slice()).into()),
+            AnyRequest::Call(request) => Ok(services::response(&cluster.wait(request)?)?),
         })
     }
 
     pub fn apply(&self, command: JsValue) -> Result<(), Failure> {
-        self.call(|cluster| match command.as_string() {
+        self.run(|cluster| match command.as_string() {
             Some(line) => Ok(cluster.apply(&line)?),
             None => Ok(cluster.apply_commands(convert::commands(command, cluster.session())?)?),
         })
     }
 
     pub fn advance(&self, milliseconds: &JsValue) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.advance(duration(milliseconds, "the time to advance by")?)?))
+        self.run(|cluster| Ok(cluster.advance(duration(milliseconds, "the time to advance by")?)?))
     }
 
     #[expect(clippy::cast_precision_loss, reason = "a run's microseconds are far below 2^53")]
     pub fn elapsed(&self) -> Result<f64, Failure> {
-        self.call(|cluster| Ok(cluster.elapsed().as_micros() as f64 / 1_000.0))
+        self.run(|cluster| Ok(cluster.elapsed().as_micros() as f64 / 1_000.0))
     }
 
     #[wasm_bindgen(js_name = addServer)]
     pub fn add_server(&self, zone: &JsValue) -> Result<String, Failure> {
         if is_nullish(zone) {
-            return self.call(|cluster| Ok(cluster.add_server()?));
+            return self.run(|cluster| Ok(cluster.add_server()?));
         }
-        self.call(|cluster| Ok(cluster.add_server_in(&text(zone, "the zone")?)?))
+        self.run(|cluster| Ok(cluster.add_server_in(&text(zone, "the zone")?)?))
     }
 
     #[wasm_bindgen(js_name = setCopies)]
     pub fn set_copies(&self, file: &JsValue, copies: &JsValue) -> Result<(), Failure> {
         let copies = typed(copies, "the number of copies must be a whole number from 1 to 255")?;
-        self.call(|cluster| Ok(cluster.set_copies(&text(file, FILE)?, copies)?))
+        self.run(|cluster| Ok(cluster.set_copies(&text(file, FILE)?, copies)?))
     }
 
     #[wasm_bindgen(js_name = backUp)]
     pub fn back_up(&self) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.back_up()?))
+        self.run(|cluster| Ok(cluster.back_up()?))
     }
 
     pub fn restore(&self, file: &JsValue) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.restore(&text(file, FILE)?)?))
+        self.run(|cluster| Ok(cluster.restore(&text(file, FILE)?)?))
     }
 
     #[wasm_bindgen(js_name = backUpTo)]
     pub fn back_up_to(&self, backup: &JsValue) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.back_up_to(&text(backup, "the backup")?)?))
+        self.run(|cluster| Ok(cluster.back_up_to(&text(backup, "the backup")?)?))
     }
 
     #[wasm_bindgen(js_name = restoreFrom)]
     pub fn restore_from(&self, backup: &JsValue, file: &JsValue) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.restore_from(&text(backup, "the backup")?, &text(file, FILE)?)?))
+        self.run(|cluster| Ok(cluster.restore_from(&text(backup, "the backup")?, &text(file, FILE)?)?))
     }
 
     pub fn partition(&self, side: &JsValue) -> Result<(), Failure> {
         let side: Vec<String> = typed(side, "the side must be an array of nodes, such as [\"S1\"]")?;
-        self.call(|cluster| Ok(cluster.partition(side)?))
+        self.run(|cluster| Ok(cluster.partition(side)?))
     }
 
     #[wasm_bindgen(js_name = slowLink)]
     pub fn slow_link(&self, first: &JsValue, second: &JsValue, factor: &JsValue) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.slow_link(&text(first, NODE)?, &text(second, NODE)?, slow_factor(factor)?)?))
+        self.run(|cluster| Ok(cluster.slow_link(&text(first, NODE)?, &text(second, NODE)?, slow_factor(factor)?)?))
     }
 
     #[wasm_bindgen(js_name = loseMessages)]
     pub fn lose_messages(&self, first: &JsValue, second: &JsValue, percent: &JsValue) -> Result<(), Failure> {
         let percent = typed(percent, "the percentage must be a whole number from 0 to 100")?;
-        self.call(|cluster| Ok(cluster.lose_messages(&text(first, NODE)?, &text(second, NODE)?, percent)?))
+        self.run(|cluster| Ok(cluster.lose_messages(&text(first, NODE)?, &text(second, NODE)?, percent)?))
     }
 
     #[wasm_bindgen(js_name = slowDisk)]
     pub fn slow_disk(&self, server: &JsValue, factor: &JsValue) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.slow_disk(&text(server, SERVER)?, slow_factor(factor)?)?))
+        self.run(|cluster| Ok(cluster.slow_disk(&text(server, SERVER)?, slow_factor(factor)?)?))
     }
 
     #[wasm_bindgen(js_name = skewClock)]
     pub fn skew_clock(&self, server: &JsValue, offset_ms: &JsValue) -> Result<(), Failure> {
         let offset_ms = typed(offset_ms, "the offset must be a whole number of milliseconds that fits in 32 bits")?;
-        self.call(|cluster| Ok(cluster.skew_clock(&text(server, SERVER)?, offset_ms)?))
+        self.run(|cluster| Ok(cluster.skew_clock(&text(server, SERVER)?, offset_ms)?))
     }
 
     pub fn servers(&self) -> Result<Vec<String>, Failure> {
-        self.call(|cluster| Ok(cluster.servers()))
+        self.run(|cluster| Ok(cluster.servers()))
     }
 
     pub fn verdict(&self, file: &JsValue) -> Result<String, Failure> {
-        self.call(|cluster| Ok(VerdictLabel::from(&cluster.verdict(&text(file, FILE)?)?).as_str().to_owned()))
+        self.run(|cluster| Ok(VerdictLabel::from(&cluster.verdict(&text(file, FILE)?)?).as_str().to_owned()))
     }
 
     #[wasm_bindgen(js_name = expectVerdict)]
     pub fn expect_verdict(&self, file: &JsValue, verdict: &JsValue) -> Result<(), Failure> {
         let verdict: VerdictLabel = serde_json::from_value(text(verdict, "the verdict")?.into()).map_err(error)?;
-        self.call(|cluster| Ok(cluster.expect_verdict(&text(file, FILE)?, verdict.into())?))
+        self.run(|cluster| Ok(cluster.expect_verdict(&text(file, FILE)?, verdict.into())?))
     }
 
     #[wasm_bindgen(js_name = expectRead)]
     pub fn expect_read(&self, file: &JsValue, contents: &JsValue) -> Result<(), Failure> {
-        self.call(|cluster| Ok(cluster.expect_read(&text(file, FILE)?, convert::contents(contents)?)?))
+        self.run(|cluster| Ok(cluster.expect_read(&text(file, FILE)?, convert::contents(contents)?)?))
     }
 
     pub fn ensure(&self, condition: &JsValue, message: &JsValue) -> Result<(), Failure> {
         // A function or a promise would be truthy, and pass unchecked.
         let condition = condition.as_bool().ok_or_else(|| error("the condition must be true or false"))?;
-        self.call(|cluster| Ok(cluster.ensure(condition, &text(message, "the message")?)?))
+        self.run(|cluster| Ok(cluster.ensure(condition, &text(message, "the message")?)?))
+    }
+}
+
+#[wasm_bindgen]
+impl Cluster {
+    #[wasm_bindgen(js_name = addService)]
+    pub fn add_service(&self, service: &JsValue, options: &JsValue) -> Result<(), Failure> {
+        let options = services::options(options)?;
+        self.run(|cluster| Ok(cluster.add_service(&text(service, SERVICE)?, &options)?))
+    }
+
+    #[wasm_bindgen(js_name = changeService)]
+    pub fn change_service(&self, service: &JsValue, options: &JsValue) -> Result<(), Failure> {
+        let options = services::options(options)?;
+        self.run(|cluster| Ok(cluster.change_service(&text(service, SERVICE)?, &options)?))
+    }
+
+    #[wasm_bindgen(js_name = setInstances)]
+    pub fn set_instances(&self, service: &JsValue, instances: &JsValue, server: &JsValue) -> Result<(), Failure> {
+        let service = text(service, SERVICE)?;
+        let instances = typed(instances, services::INSTANCES)?;
+        if is_nullish(server) {
+            return self.run(|cluster| Ok(cluster.set_instances(&service, instances)?));
+        }
+        self.run(|cluster| Ok(cluster.set_instances_on(&service, instances, &text(server, SERVER)?)?))
+    }
+
+    #[wasm_bindgen(js_name = setTraffic)]
+    pub fn set_traffic(&self, service: &JsValue, calls_per_second: &JsValue) -> Result<(), Failure> {
+        let limit = replicarium_engine::world::CALLS_PER_SECOND_LIMIT;
+        let rate = typed(calls_per_second, &format!("the calls per second must be a whole number from 0 to {limit}"))?;
+        self.run(|cluster| Ok(cluster.set_traffic(&text(service, SERVICE)?, rate)?))
+    }
+
+    pub fn call(&self, service: &JsValue) -> Result<JsValue, Failure> {
+        self.run(|cluster| Ok(services::response(&cluster.call(&text(service, SERVICE)?)?)?))
+    }
+
+    #[wasm_bindgen(js_name = startCall)]
+    pub fn start_call(&self, service: &JsValue) -> Result<ClusterRequest, Failure> {
+        self.run(|cluster| Ok(ClusterRequest(AnyRequest::Call(cluster.start_call(&text(service, SERVICE)?)?))))
+    }
+
+    #[wasm_bindgen(js_name = serviceVerdict)]
+    pub fn service_verdict(&self, service: &JsValue) -> Result<String, Failure> {
+        self.run(|cluster| Ok(cluster.service_verdict(&text(service, SERVICE)?)?.to_string()))
     }
 }
 

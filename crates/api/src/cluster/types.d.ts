@@ -20,6 +20,38 @@ export interface ClusterOptions {
     site?: string;
 }
 
+/** The options of a service that can change later. */
+export interface ServiceOptions {
+    /** Which instances serve. The default is "active-standby". */
+    mode?: ServiceMode;
+    /** The file that each call reads and returns, or "" for none. */
+    reads?: string;
+    /** Which copy it reads. The default is "primary", and the others may be stale. */
+    readFrom?: "primary" | "nearest" | "any";
+    /** The calls per second that one instance can serve. The default is "unlimited". */
+    capacity?: number | "unlimited";
+    /** How many calls can wait at an instance. The default is 20. */
+    queue?: number;
+}
+
+/** The options of a new service. */
+export interface NewServiceOptions extends ServiceOptions {
+    /** How many instances it has. The default is one, or one for each entry of `servers`. */
+    instances?: number;
+    /** The servers of its first instances. The cluster chooses the others. */
+    servers?: readonly ServerName[];
+}
+
+/** A service's answer to a call. */
+export interface ServiceResponse {
+    /** The server whose instance answered. */
+    server: ServerName;
+    /** The text of the file that it read. It is empty if the service reads none. */
+    text: string;
+    /** Whether that text lacks a write that was acknowledged before the read. */
+    isStale: boolean;
+}
+
 /** Why a call of a cluster failed. */
 export type ClusterErrorKind = "lost" | "unavailable" | "outcome unknown" | "not found" | "stale" | "corrupt" | "conflict" | "timed out" | "expectation" | "invalid" | "limit";
 
@@ -65,6 +97,8 @@ export class Cluster {
     startWrite(file: string, contents: string | Uint8Array): ClusterRequest<void>;
     /** Starts a read of text. */
     startRead(file: string): ClusterRequest<string>;
+    /** Starts a read of text from one server. */
+    startReadFrom(server: ServerName, file: string): ClusterRequest<string>;
     /** Starts a read of bytes. */
     startReadBytes(file: string): ClusterRequest<Uint8Array>;
     /** Starts a deletion. */
@@ -73,6 +107,25 @@ export class Cluster {
     start(command: Command | string): ClusterRequest<string>;
     /** Runs until a started request has its answer, and returns that. */
     wait<Answer>(request: ClusterRequest<Answer>): Answer;
+
+    /** Adds a service, and waits until it takes calls. */
+    addService(service: string, options?: NewServiceOptions): void;
+    /** Changes options of a service. The others stay as they are. */
+    changeService(service: string, options: ServiceOptions): void;
+    /** Removes a service, and stops its traffic. */
+    removeService(service: string): void;
+    /** Sets the number of instances, and waits until the new ones run. `server` gains one, or loses the one it has. */
+    setInstances(service: string, instances: number, server?: ServerName): void;
+    /** Starts or changes a steady stream of calls, or stops it with 0. No time passes. */
+    setTraffic(service: string, callsPerSecond: number): void;
+    /** Calls a service, and waits for its answer. */
+    call(service: string): ServiceResponse;
+    /** Starts a call. No time passes. */
+    startCall(service: string): ClusterRequest<ServiceResponse>;
+    /** The running servers that have an instance of a service. */
+    instances(service: string): ServerName[];
+    /** The ledger's verdict on a service now. `session().services()` has its reason. */
+    serviceVerdict(service: string): ServiceVerdictLabel;
 
     /** Adds a server, and returns its name once it has every copy that belongs on it. */
     addServer(zone?: string): ServerName;
@@ -150,7 +203,7 @@ export class Cluster {
     servers(): ServerName[];
     /** The servers, running or not, whose disks have the last acknowledged version of a file, or a shard of it. */
     copies(file: string): ServerName[];
-    /** The server that takes a file's writes now. There is none during a failover, or in a protocol without a leader. */
+    /** The server that takes a file's writes now, or a service's active instance. There is none during a failover, or where no server leads. */
     primary(file: string): ServerName | undefined;
     /** The survival ledger's verdict on a file now. Call `settle` first to see it after a failover. */
     verdict(file: string): VerdictLabel;

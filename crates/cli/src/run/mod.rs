@@ -13,7 +13,8 @@ use replicarium_consistency::formats::write_json_lines;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_report::{
     BackupReport, ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, NameReport,
-    RecoveryReport, StoryStepReport, TryReport, ViolationReport, figures_csv, milliseconds, span_milliseconds,
+    RecoveryReport, ServiceReport, StoryStepReport, TryReport, ViolationReport, figures_csv, milliseconds,
+    span_milliseconds,
 };
 use replicarium_session::Session;
 use serde::Serialize;
@@ -96,12 +97,13 @@ pub struct RunReport {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     names: Vec<NameReport>,
     pub ledger: LedgerReport,
+    services: Vec<ServiceReport>,
     backups: Vec<BackupReport>,
     recoveries: Vec<RecoveryReport>,
     /// Why every invariant can hold although acknowledged data was lost.
     #[serde(skip)]
     unpromised_loss: Option<String>,
-    /// The services that are down and the removals that wait, which no ledger shows.
+    /// The removals that wait, which no ledger shows.
     #[serde(skip)]
     warnings: Vec<String>,
     pub metrics: MetricsReport,
@@ -151,6 +153,7 @@ impl RunReport {
             trace_hash: session.trace_hash(),
             names: NameReport::all(&session.names()),
             ledger: LedgerReport::from(&ledger),
+            services: ServiceReport::all(session),
             backups: BackupReport::all(session),
             recoveries: RecoveryReport::all(session),
             unpromised_loss: session.invariants_caveat(),

@@ -100,6 +100,13 @@ fn answer(session: &Session, operation: &OperationView) -> String {
                 None => value,
             }
         }
+        OutcomeView::Ok { content, .. } if operation.kind == OperationKind::Call => {
+            let call = session.world().call_view(operation.id);
+            let by = call.as_ref().and_then(|call| call.server).map(|server| session.named(format!(" by {server}")));
+            let text = content.as_ref().map(|content| format!(": {}", describe_content(content)));
+            let stale = if call.is_some_and(|call| call.is_stale) { ", stale" } else { "" };
+            format!("answered{}{}{stale}", by.unwrap_or_default(), text.unwrap_or_default())
+        }
         OutcomeView::Ok { version: Some(version), .. } => format!("acknowledged as {version}"),
         OutcomeView::Ok { version: None, .. } => "answered".to_owned(),
     }

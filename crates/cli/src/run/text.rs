@@ -20,7 +20,9 @@ impl RunReport {
         self.add_title(&mut lines);
         lines.blank();
         self.add_answer(&mut lines);
-        if (1..=REQUESTS_LIMIT).contains(&self.count_requests(|kind| kind.started)) {
+        if (1..=REQUESTS_LIMIT).contains(&self.count_requests(|kind| kind.started))
+            && !session.view().operations.is_empty()
+        {
             lines.blank();
             lines.append(&requests::lines(session));
         }
@@ -63,6 +65,9 @@ impl RunReport {
     fn add_answer(&self, lines: &mut Lines) {
         if !self.ledger.rows.is_empty() {
             lines.add(format_args!("{} {}", self.ledger.headline, self.ledger.detail));
+        }
+        for service in &self.services {
+            lines.add(&service.reason);
         }
         lines.add(self.requests_sentence());
         for warning in &self.warnings {

@@ -1,23 +1,13 @@
-//! What is wrong at the end of a run, but concerns no file.
+//! What is wrong at the end of a run, but concerns no file or service.
 
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::{Duty, EventKind};
+use replicarium_engine::world::EventKind;
 use replicarium_session::Session;
 
 pub fn all(session: &Session) -> Vec<String> {
     let world = session.world();
     let leaving = world.servers().filter(|server| !world.is_staying(*server));
-    let removals = leaving.map(|server| unfinished_removal(session, server));
-    stopped_services(session).into_iter().chain(removals).collect()
-}
-
-fn stopped_services(session: &Session) -> Vec<String> {
-    if session.scenario().settings.services.is_empty() {
-        return Vec::new();
-    }
-    let mut services = session.view().services;
-    services.retain(|service| service.instances.iter().all(|instance| instance.duty == Duty::Down));
-    services.iter().map(|service| format!("The service {} has no running instance.", service.name)).collect()
+    leaving.map(|server| unfinished_removal(session, server)).collect()
 }
 
 fn unfinished_removal(session: &Session, leaving: ServerId) -> String {

@@ -30,8 +30,12 @@ impl Cluster {
         Ok(self.labels(fresh.map(|(server, _)| server)))
     }
 
-    /// The server that takes a file's writes now. There is none during a failover, or in a protocol without a leader.
+    /// The server that takes a file's writes now, or the active instance of an active–standby service. There is none
+    /// during a failover, or where no server leads.
     pub fn primary(&self, file: &str) -> Result<Option<String>, Error> {
+        if let Some(service) = self.session.world().describe_service(file) {
+            return Ok(self.labels(service.active.into_iter()).pop().filter(|_| !service.shares_load));
+        }
         let leader = self.session.describe(self.find_file(file)?).and_then(|file| file.leader);
         Ok(leader.map(|server| self.session.names().label(server)))
     }
@@ -71,7 +75,7 @@ impl Cluster {
         if condition { Ok(()) } else { Err(self.error(ErrorKind::Expectation, message)) }
     }
 
-    fn labels(&self, servers: impl Iterator<Item = ServerId>) -> Vec<String> {
+    pub(super) fn labels(&self, servers: impl Iterator<Item = ServerId>) -> Vec<String> {
         let names = self.session.names();
         servers.map(|server| names.label(server)).collect()
     }

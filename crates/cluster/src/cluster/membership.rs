@@ -64,12 +64,12 @@ impl Cluster {
     }
 
     /// Waits for failover, replication and repair: until clients can read every file that is not lost, and every running
-    /// server has the acknowledged copies that belong on it.
+    /// server has the acknowledged copies that belong on it. It also waits for a service that recovers by itself.
     pub fn settle(&mut self) -> Result<(), Error> {
         self.run_until("Replication", lag::of_cluster)
     }
 
-    fn find_server(&self, name: &str) -> Result<ServerId, Error> {
+    pub(super) fn find_server(&self, name: &str) -> Result<ServerId, Error> {
         let server = self.session.names().resolving(|| replicarium_engine::notation::server(name));
         server.ok_or_else(|| {
             let reason = format!("there is no server {name:?}; expected one of {}", self.servers().join(", "));

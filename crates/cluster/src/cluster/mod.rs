@@ -6,6 +6,7 @@ mod checks;
 mod faults;
 mod membership;
 mod requests;
+mod services;
 
 use std::time::Duration;
 
@@ -16,6 +17,7 @@ use replicarium_scenario::{RUN_LIMIT, command_from_line, commands_from_text, sho
 use replicarium_session::{LinkError, Session};
 use requests::OpenRequest;
 pub use requests::Request;
+pub use services::{Response, ServiceOptions};
 
 use crate::error::{Error, ErrorKind};
 
@@ -138,6 +140,12 @@ impl Cluster {
     fn find_file(&self, name: &str) -> Result<FileId, Error> {
         let world = self.session.world();
         let file = world.files().find(|file| world.file_name(*file) == name);
+        if file.is_none() && world.describe_service(name).is_some() {
+            let reason = format!(
+                "{name} is a service, and not a file; call it, or ask for its instances or its service verdict"
+            );
+            return Err(self.error(ErrorKind::NotFound, reason));
+        }
         file.ok_or_else(|| self.refusal(&CommandError::NoSuchFile(name.to_owned())))
     }
 

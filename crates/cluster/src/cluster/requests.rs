@@ -9,15 +9,15 @@ use replicarium_scenario::{TimedCommand, toml_string};
 
 use super::Cluster;
 use crate::error::{Error, ErrorKind};
-use crate::outcome::Operation;
+use crate::outcome::{Operation, Reply};
 
 /// The world remembers 200 finished operations, and all open requests may finish at the same moment.
 const OPEN_REQUESTS_LIMIT: usize = 100;
 const FORGOTTEN: &str = "the answer is gone, because a run keeps only its last 200; wait for a request before you \
                          advance the session itself, or reduce the workload";
 
-type Answer = Result<Vec<u8>, Error>;
-type Decode<T> = fn(Vec<u8>) -> Result<T, FromUtf8Error>;
+type Answer = Result<Reply, Error>;
+type Decode<T> = fn(Reply) -> Result<T, FromUtf8Error>;
 
 /// A request that was started. [`Cluster::wait`] returns its answer.
 #[derive(Debug)]
@@ -54,6 +54,10 @@ pub(super) fn is_request(command: &Command) -> bool {
     )
 }
 
+fn text(reply: Reply) -> Result<String, FromUtf8Error> {
+    String::from_utf8(reply.bytes)
+}
+
 fn read_command(file: &str) -> Command {
     Command::Read { file: file.to_owned(), from: ReadFrom::Primary }
 }
@@ -85,8 +89,7 @@ impl Cluster {
 
     /// Reads text from one server. Unlike [`Self::read`], it accepts a stale value.
     pub fn read_from(&mut self, server: &str, file: &str) -> Result<String, Error> {
-        let entry = format!("read = {{ file = {}, from = {} }}", toml_string(file), toml_string(server));
-        let request = self.start_commands(self.parse_entry(&entry)?)?;
+        let request = self.start_read_from(server, file)?;
         self.wait(&request)
     }
 
@@ -105,12 +108,18 @@ impl Cluster {
 
     /// Starts a read of text.
     pub fn start_read(&mut self, file: &str) -> Result<Request<String>, Error> {
-        self.start_request(vec![read_command(file)], String::from_utf8)
+        self.start_request(vec![read_command(file)], text)
+    }
+
+    /// Starts a read of text from one server.
+    pub fn start_read_from(&mut self, server: &str, file: &str) -> Result<Request<String>, Error> {
+        let entry = format!("read = {{ file = {}, from = {} }}", toml_string(file), toml_string(server));
+        self.start_commands(self.parse_entry(&entry)?)
     }
 
     /// Starts a read of bytes.
     pub fn start_read_bytes(&mut self, file: &str) -> Result<Request<Vec<u8>>, Error> {
-        self.start_request(vec![read_command(file)], Ok)
+        self.start_request(vec![read_command(file)], |reply| Ok(reply.bytes))
     }
 
     /// Starts a deletion.
@@ -127,7 +136,7 @@ impl Cluster {
     /// Like [`Self::start`], for a command that the JavaScript interface has parsed.
     #[doc(hidden)]
     pub fn start_commands(&mut self, commands: Vec<Command>) -> Result<Request<String>, Error> {
-        self.start_request(commands, String::from_utf8)
+        self.start_request(commands, text)
     }
 
     /// Runs until a started request has its answer, and returns that.
@@ -137,8 +146,8 @@ impl Cluster {
             self.step(open.deadline)?;
         }
         let foreign = || self.error(ErrorKind::Invalid, "another cluster started this request; wait for it there");
-        let bytes = request.answer.get().ok_or_else(foreign)?.clone()?;
-        (request.decode)(bytes).map_err(|cause| {
+        let reply = request.answer.get().ok_or_else(foreign)?.clone()?;
+        (request.decode)(reply).map_err(|cause| {
             let error = self.error(ErrorKind::Invalid, "the file is not UTF-8 text; read it as bytes");
             error.with_values(vec![cause.into_bytes()])
         })
@@ -153,12 +162,13 @@ impl Cluster {
             let reason = format!("at most {OPEN_REQUESTS_LIMIT} requests can be open at once; wait for one first");
             return Err(self.error(ErrorKind::Limit, reason));
         }
-        let commands = commands.into_iter().map(|command| self.with_default_placement(command)).collect();
+        let commands: Vec<Command> = commands.into_iter().map(|command| self.with_default_placement(command)).collect();
+        let is_via = commands.iter().any(|command| matches!(command, Command::ByClient { via: Some(_), .. }));
         let earlier_events = self.session.events().len();
         let started = self.execute(commands)?;
         let operation = self.session.events().skip(earlier_events).iter().find_map(|event| match event.kind {
             EventKind::OperationStarted { operation: id, kind, file, .. } if Some(id) == started => {
-                Some(Operation { id, kind, file })
+                Some(Operation { id, kind, file, is_via })
             }
             _ => None,
         });

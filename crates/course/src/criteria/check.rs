@@ -349,5 +349,6 @@ fn harm_phrase(harm: Harm) -> &'static str {
         Harm::StopsReads => "stops reads",
         Harm::StopsWrites => "stops writes",
         Harm::StopsService => "stops a service",
+        Harm::OverloadsService => "overloads a service",
     }
 }

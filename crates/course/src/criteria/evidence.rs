@@ -29,7 +29,7 @@ pub(crate) fn of_harm(mut session: Session, faults: &[Fault], done: &HarmDone) -
             let content = Content::new(b"Who takes this?");
             Some(Command::Write { file: name, content, placement: Placement::EveryServer })
         }
-        Harm::StopsService => Some(Command::Call { service: name }),
+        Harm::StopsService | Harm::OverloadsService => Some(Command::Call { service: name }),
     };
     session.advance(session.now() + SETTLING);
     if request.is_some_and(|request| session.apply(request).is_ok()) {

@@ -143,6 +143,7 @@ impl ToleranceCheck {
             Harm::StopsReads => "reads continued",
             Harm::StopsWrites => "writes continued",
             Harm::StopsService => "the services answered",
+            Harm::OverloadsService => "the services kept up with their traffic",
         };
         let verb = if *loses_disks { "destroyed" } else { "taken down" };
         let kept = listed(&harms.iter().map(kept).collect::<Vec<_>>());

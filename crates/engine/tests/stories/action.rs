@@ -31,7 +31,15 @@ pub enum OnServer {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum OnWebsite {
+    MoreInstances,
+    FewerInstances,
+    SwitchMode,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Action {
+    Website(OnWebsite),
     File(OnFile, &'static str),
     Server(OnServer, ServerId),
     /// The server gains a copy or loses the one that it has, and their number stays.
@@ -58,6 +66,9 @@ impl Action {
         }
         for server in story.world.servers() {
             all.extend([Kill, Crash, Restart, CutOff, Remove, Promote].map(|action| Self::Server(action, server)));
+        }
+        if story.start.has_website() {
+            all.extend([OnWebsite::MoreInstances, OnWebsite::FewerInstances, OnWebsite::SwitchMode].map(Self::Website));
         }
         all
     }
@@ -106,6 +117,7 @@ impl Action {
 impl fmt::Display for Action {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Website(action) => write!(formatter, "{action:?}"),
             Self::File(action, file) => write!(formatter, "{action:?}({file})"),
             Self::Server(action, server) => write!(formatter, "{action:?}({server})"),
             Self::MoveCopy(file, server) => write!(formatter, "MoveCopy({file},{server})"),

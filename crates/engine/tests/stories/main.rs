@@ -17,6 +17,7 @@ mod state;
 mod story;
 mod trials;
 mod walks;
+mod website;
 
 use std::collections::BTreeMap;
 

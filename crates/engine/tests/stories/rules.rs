@@ -45,6 +45,10 @@ pub enum Violation {
     /// A snapshot leaves out a file that works.
     BackupSkipsFile,
     ServiceIsDown,
+    /// A call returns what no read could have returned.
+    CallIsNoRead,
+    /// An instance is missing although a server is free.
+    TooFewInstances,
 }
 
 pub type Checked<T = ()> = Result<T, Violation>;
@@ -63,6 +67,9 @@ pub fn check(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
         return check_service(story, file, probe);
     }
     check_value(story, file, probe)?;
+    if story.start.has_website() && file.id == story.files[0].id {
+        crate::website::check(story, file, probe)?;
+    }
     if file.is_adjustable() && probe.is_available && matches!(&probe.read, Ok(Some(copy)) if file.is_current(copy)) {
         copies::check(story, file)?;
     }

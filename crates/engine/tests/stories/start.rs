@@ -5,6 +5,8 @@ use std::fmt;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::Placement;
 
+const WEBSITE: &str = "+website";
+
 /// The number of data shards, if the protocol is erasure coding. There are always two parity shards, and only 3+2
 /// promises linearizable reads.
 pub fn data_shards(protocol: &str) -> Option<u8> {
@@ -31,6 +33,8 @@ impl Family {
             all.extend(["shared", "single", "ring"].map(|kind| Self { protocol, kind }));
         }
         all.extend(["standby", "active"].map(|kind| Self { protocol: "primary-replica", kind }));
+        all.extend(["primary-replica", "raft", "quorum"].map(|protocol| Self { protocol, kind: "shared+website" }));
+        all.push(Self { protocol: "primary-replica", kind: "two+website" });
         let filter = std::env::var("REPLICARIUM_FAMILY").unwrap_or_default();
         all.retain(|family| family.to_string().contains(&filter));
         assert!(!all.is_empty(), "no family's name contains {filter}");
@@ -60,6 +64,8 @@ impl Family {
             "single" => &["single+single", "single+shared"],
             "ring" => &["ring+ring", "ring+shared"],
             "standby" => &["standby", "standby+shared"],
+            "shared+website" => &["shared+website", "ring+shared+website"],
+            "two+website" => &["two+website", "one+all+website"],
             _ => &["active", "active+shared"],
         }
     }
@@ -103,10 +109,15 @@ impl Start {
         Some(Self { protocol, zones, copies, is_quiet, seed: seed.parse().ok()?, is_traced: false })
     }
 
+    /// Whether a service reads the first file.
+    pub fn has_website(self) -> bool {
+        self.copies.ends_with(WEBSITE)
+    }
+
     pub fn subjects(self) -> impl Iterator<Item = Subject> {
         let single = Placement::OneServer(ServerId(1));
         let ring = Placement::Ring { factor: data_shards(self.protocol).map_or(2, |data| data + 2) };
-        self.copies.split('+').map(move |copies| match copies {
+        self.copies.trim_end_matches(WEBSITE).split('+').map(move |copies| match copies {
             "one" => Subject::File(single.adjustable()),
             "two" => Subject::File(ring.adjustable()),
             "all" => Subject::File(Placement::EveryServer.adjustable()),

@@ -12,6 +12,7 @@ use crate::action::{Action, OnFile, OnServer};
 use crate::model::FileModel;
 use crate::rules;
 use crate::story::Story;
+use crate::website::{self, Instance};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Disk {
@@ -55,6 +56,7 @@ pub struct Condition {
     pub is_assigned: bool,
     pub role: Role,
     role_in_cluster: Role,
+    instance: Instance,
 }
 
 impl Condition {
@@ -119,6 +121,7 @@ impl ServerState {
             Some(GroupPlacement::Adjustable(servers) | GroupPlacement::Fixed(servers)) => servers,
             _ => world.placed_members(group),
         };
+        let website = website::describe(story);
         let condition = |id, status, disk: DiskCondition| Condition {
             process: match status {
                 ServerStatus::Crashed => Process::Crashed,
@@ -138,6 +141,7 @@ impl ServerState {
             is_assigned: assigned.contains(&id),
             role: role(group, id),
             role_in_cluster: role(MAIN_GROUP, id),
+            instance: website::instance_on(website.as_ref(), id),
         };
         let servers = world.view().servers.into_iter();
         servers
@@ -168,6 +172,8 @@ pub struct State {
     /// None for every server.
     copies: Option<usize>,
     quorum: Option<usize>,
+    /// The website's number of instances, and whether they share the load.
+    website: Option<(Option<u8>, bool)>,
     may_be_deleted: bool,
     is_backed_up: bool,
     is_lost: bool,
@@ -202,6 +208,7 @@ impl State {
             requests: (!story.is_settled()).then(|| story.recent().iter().copied().filter(is_request).collect()),
             copies: (file.copies != CopyCount::EveryServer).then(|| file.wanted_copies(&story.world)),
             quorum: story.world.group_status(file.group(&story.world)).and_then(|status| status.quorum),
+            website: website::describe(story).map(|website| (website.wanted, website.shares_load)),
             may_be_deleted: file.possible().contains(&None),
             is_backed_up: file.possible().is_subset(&file.backed_up),
             is_lost: !lost.is_empty(),

@@ -6,7 +6,7 @@ use std::fmt;
 use replicarium_engine::check::{Checker, Oracle as _};
 use replicarium_engine::client::Outcome;
 use replicarium_engine::replication::{Copy, GroupPlacement, ProtocolKind};
-use replicarium_engine::sim::{Content, DiskCondition, FileId, ServerId, Span, Time, ZoneId};
+use replicarium_engine::sim::{Content, DiskCondition, FileId, OperationId, ServerId, Span, Time, ZoneId};
 use replicarium_engine::world::{
     BackupAction, BackupSettings, Command, CopyCount, Direction, EventKind, Placement, ReadFrom, ServiceSettings,
     World, WorldSettings,
@@ -101,6 +101,9 @@ impl Story {
                 assert!(story.apply(write(name, 0, placement)));
             }
         }
+        if start.has_website() {
+            assert!(story.apply(crate::website::add(NAMES[0])));
+        }
         story.settle();
         story.world.begin_backups();
         story.observe();
@@ -162,6 +165,7 @@ impl Story {
     fn command(&self, action: Action) -> Option<Command> {
         Some(match action {
             Action::File(action, name) => self.file_command(action, name)?,
+            Action::Website(action) => crate::website::command(self, action)?,
             Action::Server(action, server) => server_command(action, server),
             Action::MoveCopy(name, server) => {
                 Command::SetCopies { file: name.to_owned(), copies: self.file(name).copies, server: Some(server) }
@@ -246,7 +250,7 @@ impl Story {
         self.world.is_restoring() || changes.any(|change| self.world.is_pending(change.operation))
     }
 
-    fn run_until(&mut self, end: Time) {
+    pub fn run_until(&mut self, end: Time) {
         while self.world.next_at().is_some_and(|next| next <= end) {
             self.step();
         }
@@ -292,13 +296,13 @@ impl Story {
     pub fn probe(&self, file: &FileModel) -> Probe {
         let mut world = self.world.clone();
         if file.is_service() {
-            let outcome = request(&mut world, Command::Call { service: file.name.to_owned() }).0;
+            let outcome = request(&mut world, Command::Call { service: file.name.to_owned() }).1;
             return Probe { is_available: outcome == Outcome::Served, read: Ok(None) };
         }
         let read = read(&mut world, file.name);
         let write = write(file.name, u8::MAX, Placement::EveryServer);
         let is_readable = read.is_ok() || self.is_on_no_disk(file);
-        Probe { is_available: is_readable && matches!(request(&mut world, write).0, Outcome::Done(_)), read }
+        Probe { is_available: is_readable && matches!(request(&mut world, write).1, Outcome::Done(_)), read }
     }
 }
 
@@ -336,17 +340,18 @@ fn write(name: &str, number: u8, placement: Placement) -> Command {
 
 fn read(world: &mut World, name: &str) -> Result<Option<Copy>, NoAnswer> {
     match request(world, Command::Read { file: name.to_owned(), from: ReadFrom::Primary }) {
-        (Outcome::Found(copy), siblings) => Ok(siblings.into_iter().max_by_key(|one| one.write.operation).or(copy)),
+        (read, Outcome::Found(copy)) => {
+            Ok(world.siblings(read).iter().max_by_key(|one| one.write.operation).cloned().or(copy))
+        }
         _ => Err(NoAnswer),
     }
 }
 
-/// Returns the outcome, and the siblings that a read has found.
-fn request(world: &mut World, command: Command) -> (Outcome, Vec<Copy>) {
+pub fn request(world: &mut World, command: Command) -> (OperationId, Outcome) {
     let operation = world.apply(command).expect("it is valid").expect("it is a request");
     loop {
         if let Some(outcome) = world.outcome_of(operation) {
-            return (outcome.clone(), world.siblings(operation).to_vec());
+            return (operation, outcome.clone());
         }
         world.step();
         world.drop_events();

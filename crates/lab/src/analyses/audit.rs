@@ -233,6 +233,7 @@ fn group_by_harm<'a>(findings: &[&'a Finding]) -> Vec<(String, Vec<&'a Finding>)
             Harm::LosesData => "Loses",
             Harm::StopsReads | Harm::StopsWrites => "Blocks access to",
             Harm::StopsService => "Stops the service",
+            Harm::OverloadsService => "Overloads the service",
         };
         let names = &worst.files[..worst.files.len().min(NAMES)];
         let more = match worst.files.len() - names.len() {

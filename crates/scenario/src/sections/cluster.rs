@@ -1,12 +1,12 @@
-//! The sections `[cluster]`, `[network]`, `[disk]`, `[[services]]` and `[[files]]`: the initial state.
+//! The sections `[cluster]`, `[network]`, `[disk]` and `[[files]]`: the initial state.
 
 use core::fmt;
 use std::collections::BTreeMap;
 
-use replicarium_engine::notation::{Bytes, Duration, Named, Names, ServerName, Whole, ZoneName, server};
+use replicarium_engine::notation::{Bytes, Duration, Named, Names, Whole, ZoneName, server};
 use replicarium_engine::replication::{ProtocolKind, ProtocolWord, RingSettings};
 use replicarium_engine::sim::{Content, NetworkSettings, SERVERS_LIMIT, ZoneId};
-use replicarium_engine::world::{DiskSettings, FILE_SIZE_LIMIT_BYTES, Placement, ServiceSettings};
+use replicarium_engine::world::{DiskSettings, FILE_SIZE_LIMIT_BYTES, Placement};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
@@ -14,7 +14,6 @@ use crate::error::Problem;
 use crate::limits::{OPENING_FILES_LIMIT, OPENING_SIZE_LIMIT_BYTES};
 use crate::sections::file_content;
 use crate::sections::latency::{DistributionForm, LatencyForm};
-use crate::syntax::keywords::ServiceModeWord;
 use crate::syntax::times::{set, setting};
 
 /// A number of servers.
@@ -87,19 +86,6 @@ pub(crate) struct DiskForm {
     bandwidth_per_second: Option<Bytes>,
     /// The capacity in bytes. By default it is unlimited.
     capacity: Option<Bytes>,
-}
-
-/// A stateless redundant service. Any instance can replace another.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields, expecting = "a table")]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Service"))]
-pub(crate) struct ServiceForm {
-    /// The name that clients use to call the service.
-    pub name: String,
-    /// Which instances serve: "active-standby" for the primary only, "active-active" for all.
-    pub mode: ServiceModeWord,
-    /// The servers that run an instance.
-    pub servers: Vec<ServerName>,
 }
 
 /// A file that exists when the scenario starts.
@@ -237,14 +223,6 @@ pub(crate) fn bandwidth(field: &str, bytes: Option<Bytes>) -> Result<Option<u64>
             Err(Problem::new(field, "expected a size from \"1 kB\" to \"1000 GB\""))
         }
         bytes => Ok(bytes.map(|bytes| bytes.0)),
-    }
-}
-
-impl ServiceForm {
-    /// The service that it describes.
-    pub fn settings(&self) -> ServiceSettings {
-        let servers = self.servers.iter().map(|server| server.0).collect();
-        ServiceSettings { name: self.name.clone(), protocol: self.mode.0, servers }
     }
 }
 

@@ -78,6 +78,18 @@ read_labels!(
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ServiceModeWord(pub ProtocolKind);
 
+impl ServiceModeWord {
+    pub fn word(self) -> &'static str {
+        ProtocolKind::service_words().find(|word| ProtocolKind::service(word) == Some(self.0)).unwrap_or_default()
+    }
+}
+
+impl Default for ServiceModeWord {
+    fn default() -> Self {
+        Self(ProtocolKind::service_mode(false))
+    }
+}
+
 impl<'de> Deserialize<'de> for ServiceModeWord {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let words: Vec<&str> = ProtocolKind::service_words().collect();

@@ -13,9 +13,9 @@ use replicarium_engine::world::{
 
 use crate::sections::plan::{AtForm, command_from_text};
 use crate::syntax::document::Document;
-use crate::typed_input::backup;
 use crate::typed_input::names::{SEPARATORS, with_ids};
 use crate::typed_input::setting::{self, from_the_beginning, policy_rule, rest_after, value_of};
+use crate::typed_input::{backup, service};
 
 /// The default duration of `chaos`.
 const CHAOS_SPAN: Span = Span::from_millis(20_000);
@@ -24,7 +24,7 @@ const CHAOS_SPAN: Span = Span::from_millis(20_000);
 type Form = (&'static str, fn(&[&str]) -> Option<Command>, &'static str);
 
 /// Every command except settings and those that take free text.
-const FORMS: [Form; 46] = [
+const FORMS: [Form; 50] = [
     ("kill", |rest| Some(Command::Kill { server: one_server(rest)? }), "kill S1"),
     ("crash coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
     ("stop coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
@@ -42,6 +42,8 @@ const FORMS: [Form; 46] = [
     ("wipe", |rest| Some(Command::Wipe { server: one_server(rest)? }), "wipe S1"),
     ("promote", |rest| Some(Command::Promote { server: one_server(rest)? }), "promote S2"),
     ("take over", take_over, "take over notes.txt S2"),
+    ("add service", service::add, "add service web 2 reads notes.txt"),
+    ("remove service", service::remove, "remove service web"),
     ("remove", |rest| Some(Command::RemoveServer { server: one_server(rest)? }), "remove S3"),
     ("add server", add_server, "add server"),
     ("add", add_server, "add server"),
@@ -78,11 +80,9 @@ const FORMS: [Form; 46] = [
         |rest| if let [file] = rest { Some(Command::Delete { file: (*file).to_owned() }) } else { None },
         "delete notes.txt",
     ),
-    (
-        "call",
-        |rest| if let [service] = rest { Some(Command::Call { service: (*service).to_owned() }) } else { None },
-        "call clock",
-    ),
+    ("call", service::call, "call clock"),
+    ("instances", service::instances, "instances web 2"),
+    ("traffic", service::traffic, "traffic web 50"),
     ("stop chaos", |rest| rest.is_empty().then_some(Command::EndChaos), "stop chaos"),
     ("end chaos", |rest| rest.is_empty().then_some(Command::EndChaos), "stop chaos"),
     ("chaos", chaos, "chaos 20 s"),

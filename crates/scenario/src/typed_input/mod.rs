@@ -3,4 +3,5 @@
 mod backup;
 pub(crate) mod command;
 pub(crate) mod names;
+mod service;
 pub(crate) mod setting;

@@ -6,11 +6,12 @@ use replicarium_engine::client::workload_file_name;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Time, ZoneId};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{
-    CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, FirstCopies, Placement, World,
+    CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, FirstCopies, Placement, ServiceOption, World,
 };
 
 use crate::condition::Condition;
 use crate::error::Problem;
+use crate::sections::service::ServiceForm;
 use crate::validation::{acks, quorums};
 use crate::{Highlight, Scenario, StepMoment, StoryStep};
 
@@ -21,6 +22,7 @@ struct Known<'a> {
     servers: usize,
     zones: BTreeSet<ZoneId>,
     files: BTreeSet<&'a str>,
+    services: BTreeSet<&'a str>,
 }
 
 /// Finds the first inconsistency in a scenario.
@@ -28,13 +30,14 @@ struct Known<'a> {
 /// `plan` has the field path of each planned command, and `expect` is that of the expectations.
 pub(crate) fn check(
     scenario: &Scenario,
+    services: &[ServiceForm],
     plan: &[String],
     expect: &str,
     steps: &[(usize, &StoryStep)],
 ) -> Result<(), Problem> {
     check_interpreter(scenario)?;
     quorums::check(scenario, plan)?;
-    check_opening(scenario)?;
+    check_opening(scenario, services)?;
     acks::check(scenario, plan)?;
     crate::sections::ack_levels::check(scenario, plan)?;
     let settings = &scenario.settings;
@@ -43,6 +46,7 @@ pub(crate) fn check(
         servers: settings.servers.len(),
         zones: settings.servers.iter().copied().collect(),
         files: scenario.files.iter().map(|(name, _, _)| name.as_str()).collect(),
+        services: services.iter().map(|service| service.name.as_str()).collect(),
     };
     let mut before = Time::ZERO;
     for (field, timed) in plan.iter().zip(&scenario.plan) {
@@ -80,14 +84,15 @@ fn check_interpreter(scenario: &Scenario) -> Result<(), Problem> {
 }
 
 /// Checks the services, and writes the initial files to a scratch world to see whether it accepts them.
-fn check_opening(scenario: &Scenario) -> Result<(), Problem> {
+fn check_opening(scenario: &Scenario, services: &[ServiceForm]) -> Result<(), Problem> {
     let servers = scenario.settings.servers.len();
     let mut names = BTreeSet::new();
-    for (number, service) in (1..).zip(&scenario.settings.services) {
+    for (number, service) in (1..).zip(services) {
         let field = format!("services[{number}]");
         if service.name.trim().is_empty() || !names.insert(&service.name) {
             return Err(Problem::new(format!("{field}.name"), "expected a unique service name"));
         }
+        let Some(service) = service.settings() else { continue };
         let unique: BTreeSet<&ServerId> = service.servers.iter().collect();
         if service.servers.is_empty() || unique.len() < service.servers.len() {
             return Err(Problem::new(format!("{field}.servers"), "expected one or more servers, without duplicates"));
@@ -101,7 +106,23 @@ fn check_opening(scenario: &Scenario) -> Result<(), Problem> {
     for (number, command) in (1..).zip(scenario.opening()) {
         world.apply(command).map_err(|error| Problem::new(format!("files[{number}]"), error.to_string()))?;
     }
+    for (number, service) in (1..).zip(services) {
+        for command in service.commands() {
+            world.apply(command).map_err(|error| service_problem(number, &error))?;
+        }
+    }
     Ok(())
+}
+
+fn service_problem(number: usize, error: &CommandError) -> Problem {
+    let (key, message) = match error {
+        CommandError::NoFileToRead(file) => ("reads", format!("expected one of the [[files]], not {}", quoted(file))),
+        CommandError::TooManyInstances { .. } => ("instances", error.to_string()),
+        CommandError::NameTaken(_) | CommandError::BadServiceName => ("name", error.to_string()),
+        CommandError::BadInstanceServers | CommandError::NoSuchServer(_) => ("servers", error.to_string()),
+        _ => return Problem::new(format!("services[{number}]"), error.to_string()),
+    };
+    Problem::new(format!("services[{number}].{key}"), message)
 }
 
 type FieldError = (&'static str, String);
@@ -118,6 +139,12 @@ impl<'a> Known<'a> {
             | Command::ByClient { request: FileRequest::Write { file, .. }, .. }
             | Command::WithOptions { request: FileRequest::Write { file, .. }, .. } => {
                 self.files.insert(file);
+            }
+            Command::AddService { service, .. } => {
+                self.services.insert(service);
+            }
+            Command::RemoveService { service } => {
+                self.services.remove(service.as_str());
             }
             _ => {}
         }
@@ -175,7 +202,57 @@ impl<'a> Known<'a> {
     }
 
     fn is_service(&self, name: &str) -> bool {
-        self.scenario.settings.services.iter().any(|service| service.name == name)
+        self.services.contains(name)
+    }
+
+    fn service(&self, name: &str) -> Result<(), String> {
+        if self.is_service(name) {
+            Ok(())
+        } else {
+            Err(format!("there is no service named {} at that time", quoted(name)))
+        }
+    }
+
+    fn instances(&self, count: u8) -> Result<(), String> {
+        let (instances, servers) = (count.into(), self.servers);
+        if instances > servers {
+            Err(CommandError::TooManyInstances { instances, servers }.to_string())
+        } else {
+            Ok(())
+        }
+    }
+
+    fn read_files(&self, options: &[ServiceOption]) -> Result<(), String> {
+        options
+            .iter()
+            .try_for_each(|option| if let ServiceOption::Reads(Some(file)) = option { self.file(file) } else { Ok(()) })
+    }
+
+    fn check_service_command(&self, command: &Command) -> Result<(), FieldError> {
+        let in_field = |field: &'static str, checked: Result<(), String>| checked.map_err(|message| (field, message));
+        match command {
+            Command::AddService { service, .. } if self.is_service(service) || self.file(service).is_ok() => {
+                Err(("add_service.service", CommandError::NameTaken(service.clone()).to_string()))
+            }
+            Command::AddService { instances, servers, options, .. } => {
+                in_field("add_service.instances", self.instances(*instances))?;
+                in_field("add_service.servers", servers.iter().try_for_each(|server| self.server(*server)))?;
+                in_field("add_service.reads", self.read_files(options))
+            }
+            Command::SetInstances { service, instances, server } => {
+                in_field("set_instances.service", self.service(service))?;
+                in_field("set_instances.instances", self.instances(*instances))?;
+                in_field("set_instances.server", server.map_or(Ok(()), |server| self.server(server)))
+            }
+            Command::SetService { service, options } => {
+                in_field("set_service.service", self.service(service))?;
+                in_field("set_service.reads", self.read_files(options))
+            }
+            Command::RemoveService { service } => in_field("remove_service", self.service(service)),
+            Command::SetTraffic { service, .. } => in_field("traffic.service", self.service(service)),
+            Command::Call { service } => in_field("call", self.service(service)),
+            _ => Ok(()),
+        }
     }
 
     fn check_command(&self, command: &Command) -> Result<(), FieldError> {
@@ -232,10 +309,12 @@ impl<'a> Known<'a> {
                 self.check_command(&command.plain())
             }
             Command::Delete { file } => in_field("delete", self.file(file)),
-            Command::Call { service } => {
-                let message = format!("there is no service named {}", quoted(service));
-                in_field("call", if self.is_service(service) { Ok(()) } else { Err(message) })
-            }
+            Command::Call { .. }
+            | Command::AddService { .. }
+            | Command::RemoveService { .. }
+            | Command::SetInstances { .. }
+            | Command::SetService { .. }
+            | Command::SetTraffic { .. } => self.check_service_command(command),
             Command::RestoreFile { file, .. } => in_field("restore.file", self.file(file)),
             Command::SetCopies { file, .. } => {
                 targets("set_copies.server").and(in_field("set_copies.file", self.file(file)))

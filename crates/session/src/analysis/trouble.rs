@@ -1,8 +1,8 @@
-//! What can be wrong with a file.
+//! What can be wrong with a file or a service.
 
 use serde::Serialize;
 
-/// What is wrong with a file.
+/// What is wrong with a file or a service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Trouble {
@@ -24,12 +24,21 @@ pub enum Trouble {
     Diverged,
     /// Its contents include one edit more than once.
     AppliedTwice,
+    /// A service gets more calls than its active instances can serve.
+    Overloaded,
+    /// A call succeeded, but so late that its client had sent it again.
+    Slow,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
 impl Trouble {
     /// The earlier name of [`Self::Corrupt`].
     pub const Damaged: Self = Self::Corrupt;
+
+    /// Whether clients wait or get no answer, and no answer is wrong.
+    pub(super) fn is_about_availability(self) -> bool {
+        matches!(self, Self::Unavailable | Self::Failed | Self::Overloaded | Self::Slow)
+    }
 
     pub(super) fn is_loss(self) -> bool {
         matches!(self, Self::Lost | Self::LostUnacknowledged)

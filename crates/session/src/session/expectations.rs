@@ -371,7 +371,7 @@ fn ended_operations(events: EventList<'_>) -> (u64, u64) {
     let mut started: BTreeSet<OperationId> = BTreeSet::new();
     let mut ok = 0;
     let mut ended = 0;
-    for event in events {
+    for event in events.iter().filter(|event| !event.kind.is_read_of_instance()) {
         let (operation, is_ok) = match &event.kind {
             EventKind::OperationStarted { operation, .. } => {
                 started.insert(*operation);
@@ -397,7 +397,7 @@ fn ended_operations(events: EventList<'_>) -> (u64, u64) {
 fn latencies(events: EventList<'_>, kind: OperationKind) -> Vec<Span> {
     let mut started: BTreeMap<OperationId, Time> = BTreeMap::new();
     let mut latencies = Vec::new();
-    for event in events {
+    for event in events.iter().filter(|event| !event.kind.is_read_of_instance()) {
         let ended = match &event.kind {
             EventKind::OperationStarted { operation, kind: of, .. } if *of == kind => {
                 started.insert(*operation, event.at);
@@ -416,6 +416,9 @@ fn latencies(events: EventList<'_>, kind: OperationKind) -> Vec<Span> {
 fn count(session: &Session, view: &View, counted: Counted) -> u64 {
     // The network loses messages, whatever their group.
     let counts = |event: &Event| counted == Counted::LostMessages || !session.is_of_bypassed_group(event);
+    // A call and its read would count twice.
+    let counts =
+        |event: &Event| counts(event) && (counted == Counted::CorruptReads || !event.kind.is_read_of_instance());
     let count =
         |is_one: fn(&EventKind) -> u64| session.events().iter().filter(counts).map(|event| is_one(&event.kind)).sum();
     match counted {

@@ -4,7 +4,7 @@ use replicarium_engine::check::Outage;
 use replicarium_engine::check::{Metrics, Violation};
 use replicarium_engine::replication::Epoch;
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId};
-use replicarium_engine::world::ledger::Ledger;
+use replicarium_engine::world::ledger::{Ledger, ServiceRow};
 use replicarium_engine::world::{Advice, ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, View, World};
 
 use super::{EventList, Session, events, readable};
@@ -150,6 +150,23 @@ impl Session {
 
     pub(super) fn is_of_bypassed_group(&self, event: &Event) -> bool {
         event.kind.group().is_some_and(|group| self.world.is_bypassed(group))
+    }
+
+    /// Each service's line in the ledger. It comes from trials, so it takes longer than the lines of the files.
+    #[must_use]
+    pub fn service_rows(&self) -> Vec<ServiceRow> {
+        self.world.service_names().filter_map(|name| self.service_row(name)).collect()
+    }
+
+    /// One service's line in the ledger; none if there is no such service.
+    #[must_use]
+    pub fn service_row(&self, name: &str) -> Option<ServiceRow> {
+        let mut row = self.world.service_row(name)?;
+        row.reason = self.named(row.reason);
+        for point in &mut row.single_points {
+            point.trouble.cause = self.named(std::mem::take(&mut point.trouble.cause));
+        }
+        Some(row)
     }
 
     /// Why a file can't be written or can't get its copies, and what to do next. None if it needs no operator.

@@ -1,12 +1,14 @@
 //! Whether a file's contract promises linearizability, given what has happened in the run.
 
+use std::collections::BTreeSet;
+
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::replication::{
     Consistency, Contract, Description, Property, ReadsAnywhere, ReadsForward, WriteOrder,
 };
 use replicarium_engine::sim::{FileId, GroupId, ServerId};
-use replicarium_engine::world::{Command, Event, EventKind, ReadFrom};
+use replicarium_engine::world::{Command, Event, EventKind, ReadFrom, ServiceOption};
 
 use crate::session::Session;
 
@@ -146,7 +148,33 @@ impl Session {
         let mut given = self.plan[..self.planned].iter().chain(&self.commands[..self.given]);
         let is_from_replica = |command: &Command| matches!(&*command.plain(), Command::Read { file: read, from } if read == file && *from != ReadFrom::Primary);
         given.any(|timed| is_from_replica(&timed.command))
+            || self.serves_from_replicas(file)
             || self.settings().clients.iter().any(|client| client.read_from != ReadTarget::Primary)
+    }
+
+    /// Whether a service has been told both to read this file, and to read from replicas.
+    fn serves_from_replicas(&self, file: &str) -> bool {
+        if !self.events().incidents().iter().any(|event| matches!(event.kind, EventKind::ServiceChanged { .. })) {
+            return false;
+        }
+        let given = self.command_history().into_iter().map(|timed| timed.command);
+        let (mut readers, mut relaxed) = (BTreeSet::new(), BTreeSet::new());
+        for command in self.scenario.service_commands().into_iter().chain(given) {
+            let (Command::AddService { service, options, .. } | Command::SetService { service, options }) = command
+            else {
+                continue;
+            };
+            if options.contains(&ServiceOption::Reads(Some(file.to_owned()))) {
+                readers.insert(service.clone());
+            }
+            if options
+                .iter()
+                .any(|option| matches!(option, ServiceOption::ReadFrom(from) if *from != ReadTarget::Primary))
+            {
+                relaxed.insert(service);
+            }
+        }
+        !readers.is_disjoint(&relaxed)
     }
 
     fn repeats_writes(&self, file: &str) -> bool {

@@ -56,9 +56,7 @@ impl Focus {
                 file.wanted == Some(CopyCount::EveryServer),
             )
         };
-        // Services are numbered before the files.
-        let files = (0..).map(FileId).skip(scenario.settings.services.len());
-        let files = files.take(CANDIDATES_LIMIT).map_while(|file| session.describe(file));
+        let files = session.world().files().take(CANDIDATES_LIMIT).filter_map(|file| session.describe(file));
         let chosen = files.filter(|file| file.protocol.has_leader()).max_by_key(rank)?;
         Some(Self { file: chosen.file, group: chosen.group })
     }

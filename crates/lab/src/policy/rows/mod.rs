@@ -64,7 +64,7 @@ pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Sec
         })
         .filter(|section| !section.settings.is_empty())
         .collect();
-    sections.insert(0, protocols(settings));
+    sections.insert(0, protocols(settings, scenario));
     if serves_only(settings, scenario) {
         fold_away_files(&mut sections);
     }
@@ -123,7 +123,7 @@ pub(crate) fn label(scenario: &Scenario, key: &str) -> Option<String> {
 }
 
 /// The choice of the files' protocol, and of each service's.
-fn protocols(settings: &WorldSettings) -> Section {
+fn protocols(settings: &WorldSettings, scenario: &Scenario) -> Section {
     let of_files: Vec<_> =
         ProtocolKind::file_words().filter_map(|word| Some((word, ProtocolKind::for_files(word)?))).collect();
     let of_services: Vec<_> =
@@ -134,7 +134,10 @@ fn protocols(settings: &WorldSettings) -> Section {
         help: "Decides how an update reaches the other servers. Each protocol has its own settings below.".to_owned(),
         ..protocol_choice(&of_files, settings.policy.files)
     };
-    let services = (1..).zip(&settings.services).map(|(number, service): (usize, _)| Setting {
+    let declared = (1_usize..).zip(scenario.declared_services());
+    let running =
+        declared.filter_map(|(number, name)| Some((number, settings.services.iter().find(|one| one.name == name)?)));
+    let services = running.map(|(number, service)| Setting {
         key: format!("services[{number}].mode"),
         label: format!("Mode of {}", service.name),
         help: "Decides which instances of the service handle calls.".to_owned(),

@@ -20,6 +20,7 @@ use crate::TimedCommand;
 use crate::error::Problem;
 use crate::limits::RATE_LIMIT_PER_SECOND;
 use crate::sections::backup::RestoreForm;
+use crate::sections::service::{AddServiceForm, SetInstancesForm, SetServiceForm, TrafficForm};
 use crate::syntax::keywords::DirectionWord;
 use crate::syntax::shorthand::{OneOrMore, Short};
 
@@ -55,6 +56,16 @@ pub struct AtForm {
     edit: Option<EditForm>,
     /// A client calls the service with this name.
     call: Option<Short<CallForm>>,
+    /// Adds a service. The cluster places its instances.
+    add_service: Option<AddServiceForm>,
+    /// Removes the service with this name.
+    remove_service: Option<String>,
+    /// Sets how many instances a service has.
+    set_instances: Option<SetInstancesForm>,
+    /// Changes options of a service.
+    set_service: Option<SetServiceForm>,
+    /// Starts, changes or stops a steady stream of calls to a service.
+    traffic: Option<TrafficForm>,
     /// Crashes a server or a coordinator node, leaving its disk intact. A list crashes several.
     crash: Option<OneOrMore<Process>>,
     /// Crashes only a server's process, so that its page cache survives.
@@ -391,6 +402,18 @@ impl AtForm {
         self.name.as_deref() == Some(name)
     }
 
+    fn service_commands(&self) -> impl Iterator<Item = Command> {
+        let commands = [
+            self.call.clone().map(|Short(form)| Command::Call { service: form.service }),
+            self.add_service.as_ref().map(AddServiceForm::command),
+            self.remove_service.clone().map(|service| Command::RemoveService { service }),
+            self.set_instances.as_ref().map(SetInstancesForm::command),
+            self.set_service.as_ref().map(SetServiceForm::command),
+            self.traffic.as_ref().map(TrafficForm::command),
+        ];
+        commands.into_iter().flatten()
+    }
+
     /// The commands of all fields of the entry. A valid entry has only one such field.
     fn commands(&self, field: &str, number: u64) -> Result<Vec<Command>, Problem> {
         let mut commands = Vec::new();
@@ -427,7 +450,7 @@ impl AtForm {
         commands.extend(self.delete.as_ref().map(|Short(form)| form.command(field)).transpose()?);
         commands.extend(self.merge.as_ref().map(|Short(form)| form.command(field)).transpose()?);
         commands.extend(self.edit.as_ref().map(|form| form.command(field)).transpose()?);
-        commands.extend(self.call.clone().map(|Short(form)| Command::Call { service: form.service }));
+        commands.extend(self.service_commands());
         commands.extend(self.rot.as_ref().map(|form| Command::Rot {
             server: form.server.0,
             file: form.file.clone(),

@@ -1,5 +1,7 @@
 //! Formats commands in the syntax of `[[at]]` entries.
 
+mod service;
+
 use core::fmt::Write as _;
 
 use replicarium_engine::notation::exact;
@@ -44,15 +46,7 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
             let copies = placement_text(*placement);
             format!("write = {{ file = {}, {content}{copies} }}", toml_string(file))
         }
-        Command::Read { file, from } => {
-            let from = match from {
-                ReadFrom::Primary => String::new(),
-                ReadFrom::Server(server) => format!(", from = \"{server}\""),
-                ReadFrom::Nearest => ", from = \"nearest\"".to_owned(),
-                ReadFrom::Any => ", from = \"any\"".to_owned(),
-            };
-            format!("read = {{ file = {}{from} }}", toml_string(file))
-        }
+        Command::Read { file, from } => read_text(file, *from),
         Command::Delete { file } => format!("delete = {}", toml_string(file)),
         Command::ByClient { client, via, request } => {
             let plain = request_text(request, command, text_limit_bytes)?;
@@ -107,7 +101,12 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
         Command::RestartCoordinator { node: coordinator } => {
             format!("restart_coordinator = {}", node(NodeId::Coordinator(*coordinator)))
         }
-        Command::Call { service } => format!("call = {}", toml_string(service)),
+        Command::Call { .. }
+        | Command::AddService { .. }
+        | Command::RemoveService { .. }
+        | Command::SetInstances { .. }
+        | Command::SetService { .. }
+        | Command::SetTraffic { .. } => service::text(command)?,
         Command::ForceTimeout { server } => on_server("force_timeout", *server),
         Command::ForceConfiguration { server } => on_server("force_configuration", *server),
         Command::DropMessage { from, to, message } => {
@@ -131,6 +130,16 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
         Command::BeginChaos { .. } | Command::EndChaos | Command::EndPlan => return None,
     };
     Some(text)
+}
+
+fn read_text(file: &str, from: ReadFrom) -> String {
+    let from = match from {
+        ReadFrom::Primary => String::new(),
+        ReadFrom::Server(server) => format!(", from = \"{server}\""),
+        ReadFrom::Nearest => ", from = \"nearest\"".to_owned(),
+        ReadFrom::Any => ", from = \"any\"".to_owned(),
+    };
+    format!("read = {{ file = {}{from} }}", toml_string(file))
 }
 
 fn request_text(request: &FileRequest, command: &Command, text_limit_bytes: Option<u64>) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Probes a settled world incrementally: a client tries to read, write and call services.
 //!
-//! After a fault, a client with intact links reads the files, writes one file of each replica group, and calls each
-//! service. In an empty cluster it writes a new file. If this client fails, the report says that the fault harms all
+//! After a fault, a client with intact links reads the files, calls each service, and writes one file of each replica
+//! group. In an empty cluster it writes a new file. If this client fails, the report says that the fault harms all
 //! clients. A client that has not used a file yet must first ask the coordinator where it is, and that can fail too.
 //!
 //! A client with a cut link is tested separately, and its harm is reported under its name, as in `for C1`. So is a
@@ -96,18 +96,20 @@ impl Examination {
                 self.next = NextRequests::Read(until);
                 (self.reads(world, from..until), self.attempts_to_read(world))
             }
+            // A write would bring back a lost file that a service reads.
             NextRequests::Read(_) => {
-                self.next = NextRequests::Write;
+                self.next = NextRequests::Call;
                 return None;
             }
             NextRequests::Write => {
-                self.next = NextRequests::Call;
+                self.next = NextRequests::Nothing;
                 (self.writes(world), ATTEMPTS)
             }
             NextRequests::Call => {
-                self.next = NextRequests::Nothing;
+                self.next = NextRequests::Write;
                 let call = |name: &String| (name.clone(), Command::Call { service: name.clone() });
-                (self.subjects.services.iter().map(call).collect(), self.attempts_to_read(world))
+                let calls = self.subjects.services.iter().flat_map(|name| vec![call(name); calls_needed(world, name)]);
+                (calls.collect(), self.attempts_to_read(world))
             }
             NextRequests::Nothing => return Some(std::mem::take(&mut self.outcome)),
         };
@@ -175,14 +177,25 @@ impl Examination {
                 }
             }
             NextRequests::Call => {
-                for (name, reason) in failed {
-                    let reason = reason::of_stopped_service(world, &name).unwrap_or(reason);
-                    self.outcome.unserved.insert(name, reason);
+                for name in &self.subjects.services {
+                    let reasons: Vec<&String> =
+                        failed.iter().filter(|(of, _)| of == name).map(|(_, reason)| reason).collect();
+                    let some = if reasons.len() < calls_needed(world, name) { "for some calls " } else { "" };
+                    match reasons.first() {
+                        Some(reason) => self.outcome.unserved.extend([(name.clone(), format!("{some}{reason}"))]),
+                        None => self.outcome.overloaded.extend(world.overload(name).map(|cause| (name.clone(), cause))),
+                    }
                 }
             }
             NextRequests::Nothing => {}
         }
     }
+}
+
+/// Each active instance reads the file over its own links, so each gets a call.
+fn calls_needed(world: &World, service: &str) -> usize {
+    let reader = world.describe_service(service).filter(|service| service.reads.is_some());
+    reader.map_or(1, |service| service.active.len().clamp(1, BATCH_SIZE))
 }
 
 /// The name of the file that represents its group.

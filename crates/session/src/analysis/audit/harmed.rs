@@ -24,10 +24,15 @@ impl Harmed {
         Self { harm, client, name: name.to_owned() }
     }
 
-    /// Whether the harm is already known, for this client or for all. A lost file is also known to be unreadable.
+    /// Whether the harm is already known, for this client or for all. A worse harm to the same name implies it.
     pub(super) fn is_known(&self, known: &BTreeSet<Self>) -> bool {
         let to_all = |harm| known.contains(&Self::new(harm, None, &self.name));
-        known.contains(self) || to_all(self.harm) || (self.harm == Harm::StopsReads && to_all(Harm::LosesData))
+        let is_implied = match self.harm {
+            Harm::StopsReads => to_all(Harm::LosesData),
+            Harm::OverloadsService => to_all(Harm::StopsService),
+            _ => false,
+        };
+        known.contains(self) || to_all(self.harm) || is_implied
     }
 }
 
@@ -37,6 +42,7 @@ pub(super) fn stopped(outcome: &Aftermath, client: Option<ClientId>) -> impl Ite
         (Harm::StopsReads, &outcome.unreadable),
         (Harm::StopsWrites, &outcome.unwritable),
         (Harm::StopsService, &outcome.unserved),
+        (Harm::OverloadsService, &outcome.overloaded),
     ];
     kinds.into_iter().flat_map(move |(harm, names)| {
         names.iter().map(move |(name, reason)| (Harmed::new(harm, client, name), reason.clone()))

@@ -6,6 +6,7 @@ use replicarium_engine::replication::counted;
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::shortened;
 use replicarium_engine::world::ledger::LedgerRow;
+use replicarium_engine::world::ledger::ROUTER_ASSUMPTION;
 use replicarium_engine::world::{OperationKind, OperationView, World};
 
 use super::clients::{ProbeClient, SEPARATE_LIMIT};
@@ -69,4 +70,13 @@ pub(super) fn shortcuts(world: &World) -> Vec<String> {
 
 fn seconds(span: Span) -> String {
     format!("{} s", span.as_micros() / 1_000_000)
+}
+
+/// What the findings about services rest on.
+pub(super) fn services(world: &World) -> Vec<String> {
+    let services: Vec<_> = world.service_names().filter_map(|name| world.describe_service(name)).collect();
+    let router = (!services.is_empty()).then_some(ROUTER_ASSUMPTION);
+    let is_replaced = services.iter().any(|service| service.wanted.is_some());
+    let replacement = is_replaced.then_some("Services were called before any killed instance was replaced.");
+    router.into_iter().chain(replacement).map(str::to_owned).collect()
 }

@@ -143,6 +143,7 @@ impl Audit {
         let mut world = session.world.clone();
         world.drop_events();
         world.silence_clients();
+        world.stop_replacing_instances();
         let mut notes = Vec::new();
         let mut topology = Topology::of(&session.view(), &world);
         if session.names().stand_in().is_some() {
@@ -176,6 +177,7 @@ impl Audit {
                     .to_owned(),
             );
         }
+        notes.extend(limits::services(&world));
         let rows = world.ledger().rows;
         notes.extend(limits::unchecked(session, &rows));
         let total = waiting.len() + 1;

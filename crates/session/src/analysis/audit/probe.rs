@@ -41,6 +41,7 @@ pub(crate) struct Aftermath {
     pub(crate) unreadable: BTreeMap<String, String>,
     pub(crate) unwritable: BTreeMap<String, String>,
     pub(crate) unserved: BTreeMap<String, String>,
+    pub(crate) overloaded: BTreeMap<String, String>,
 }
 
 impl Subjects {
@@ -53,7 +54,7 @@ impl Subjects {
             .collect();
         let left_out = files.len().saturating_sub(limit);
         files.truncate(limit);
-        let services = world.settings().services.iter().map(|service| service.name.clone()).collect();
+        let services = world.service_names().map(str::to_owned).collect();
         Self { files, left_out, services }
     }
 }

@@ -44,10 +44,3 @@ pub(super) fn of_missing_quorum(world: &World, file: FileId) -> Option<String> {
 
 const NO_SUCH_FILE: &str = "the responding server does not have the file";
 pub(super) const NO_ANSWER: &str = "the client gets no answer while the audit waits";
-
-/// Why a service can't answer, if all its instances are down.
-pub(super) fn of_stopped_service(world: &World, name: &str) -> Option<String> {
-    let servers = world.fixed_servers(world.group_named(name)?)?;
-    let reason = if servers.len() == 1 { "its only instance is down" } else { "all its instances are down" };
-    (!servers.iter().any(|server| world.is_up(*server))).then(|| reason.to_owned())
-}

@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::{ClientId, NodeId, Time};
 use replicarium_engine::text::listed;
+use replicarium_engine::world::ledger::ROUTER_ASSUMPTION;
 use serde::Serialize;
 
 use super::fault::Fault;
@@ -21,6 +22,8 @@ pub enum Harm {
     StopsWrites,
     /// A service answers no calls.
     StopsService,
+    /// A service answers, but gets more calls than it can serve.
+    OverloadsService,
 }
 
 impl Harm {
@@ -31,6 +34,7 @@ impl Harm {
             Self::StopsReads => "blocks reads of",
             Self::StopsWrites => "blocks writes to",
             Self::StopsService => "stops the service",
+            Self::OverloadsService => "overloads the service",
         }
     }
 }
@@ -72,7 +76,8 @@ impl HarmDone {
 
     fn clause(&self, what: &str) -> String {
         let Self { files, client, reason, .. } = self;
-        let plural = if self.harm == Harm::StopsService && files.len() > 1 { "s" } else { "" };
+        let plural =
+            if matches!(self.harm, Harm::StopsService | Harm::OverloadsService) && files.len() > 1 { "s" } else { "" };
         let whom = client.map_or_else(String::new, |client| format!(" for {client}"));
         let is_in_flight = self.needs_writes();
         let what = match reason.as_str() {
@@ -181,6 +186,7 @@ impl AuditFindings {
             (Some(_), Some(Harm::LosesData)) => {
                 "A single fault can make requests fail, and two can lose acknowledged data."
             }
+            (Some(Harm::OverloadsService), _) => "A single fault can overload a service.",
             (Some(_), _) => "A single fault can make requests fail.",
             (None, Some(Harm::LosesData)) => "Two faults together can lose acknowledged data.",
             (None, Some(_)) => "Two faults together can make requests fail.",
@@ -193,7 +199,10 @@ impl AuditFindings {
             }
             (None, None) => "The audit found no single point of failure.",
         };
-        format!("{already}{found}{client}").trim_end().to_owned()
+        let is_reassuring = self.is_complete && worst_of(1).is_none_or(|harm| harm == Harm::OverloadsService);
+        let router = self.notes.iter().find(|note| is_reassuring && *note == ROUTER_ASSUMPTION);
+        let router = router.map(|note| format!(" {note}")).unwrap_or_default();
+        format!("{already}{found}{client}{router}").trim_end().to_owned()
     }
 }
 

@@ -29,6 +29,7 @@ impl AuditCase {
         let mut world = session.world.clone();
         world.drop_events();
         world.silence_clients();
+        world.stop_replacing_instances();
         let topology = Topology::of(&session.view(), &world);
         let subjects = Arc::new(Subjects::of(&world, AuditSettings::default().files_limit));
         let initial = InitialState { topology, subjects, rows: world.ledger().rows };

@@ -100,7 +100,7 @@ fn protocols(session: &Session) -> Vec<Description> {
 
 /// Whether there is a file with a primary, or a service with a single active instance.
 fn needs_primary(session: &Session) -> bool {
-    let services = &session.scenario().settings.services;
+    let services = &session.settings().services;
     protocols(session).iter().any(|protocol| !protocol.has(Property::AnyMemberServes))
         || services.iter().any(|service| !service.protocol.all_answer())
 }

@@ -1,7 +1,6 @@
 //! Lets a world run until it has reacted to a fault.
 
 use replicarium_engine::notation::WAIT_LIMIT;
-use replicarium_engine::replication::{ControlPolicy, Detector};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::World;
 
@@ -30,19 +29,7 @@ pub(crate) fn settling_time(world: &World) -> Span {
     let repair_after = world.settings().policy.control.repair_after;
     let replaces_copies = world.has_ring_files() || adjustable_groups(world).next().is_some();
     let repair = if replaces_copies { repair_after + elections } else { Span::ZERO };
-    failover_time(world) + elections + repair
-}
-
-/// The timeouts that may expire before a failed leader is replaced.
-pub(crate) fn failover_time(world: &World) -> Span {
-    let ControlPolicy { heartbeat_every, detector, read_lease, .. } = world.settings().policy.control;
-    let suspicion = match detector {
-        Detector::TimeOut { after } => after,
-        Detector::PhiAccrual { deviation_min, pause_accepted, .. } => {
-            pause_accepted + times(deviation_min.max(heartbeat_every), 10)
-        }
-    };
-    suspicion + times(heartbeat_every, 2) + read_lease.unwrap_or(Span::ZERO) + world.settings().patience()
+    world.settings().failover_time() + elections + repair
 }
 
 /// The maximum settling time for this world.

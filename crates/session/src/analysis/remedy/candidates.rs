@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use replicarium_engine::check::LostWrite;
-use replicarium_engine::replication::{DataType, Description, Failover, Policy, Roles};
+use replicarium_engine::replication::{DataType, Description, Failover, Policy, PolicyRemedy, Roles};
 use replicarium_engine::sim::EventId;
-use replicarium_engine::world::{Command, FileRequest};
+use replicarium_engine::world::{Command, FileRequest, ServiceDescription};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use super::change::{RemedyChange, by_cost, sort_by_cost};
+use super::change::{RemedyChange, by_cost, services, sort_by_cost};
 use super::copies::FileCopies;
 use super::policy::weakest_since;
 use super::setting::settings_for;
@@ -26,8 +26,15 @@ pub(crate) fn helpful(
 ) -> Vec<Vec<RemedyChange>> {
     let scenario = session.scenario();
     let commands = session.commands_since_entry();
+    let service = session.world.describe_service(file);
+    let file = stored_name(session, file);
     let policy = weakest_since(session, file, since);
     let mut singles = RemedyChange::candidates(scenario, &policy, copies, edited_as(session));
+    if let Some(service) = &service {
+        singles.retain(|change| concerns_service(*change, service, trouble));
+        singles.extend(services::candidates(service, session.world.servers().count()));
+        singles.sort_by_key(|change| change.price());
+    }
     let id = session.world.files().find(|id| session.file_name(*id) == file);
     let undone = || session.world.undone_write(id?).filter(|_| trouble == Trouble::Stale);
     let lost = id.and_then(|id| session.world.lost_write(id)).or_else(undone);
@@ -45,6 +52,7 @@ pub(crate) fn helpful(
     } else {
         let mut sets = by_cost(&singles);
         sets.extend(dependent_pairs(&singles, &policy, scenario.settings.servers.len()));
+        sets.extend(with_server_and_shared_load(&singles, session.world.servers().count()));
         sort_by_cost(&mut sets);
         sets
     };
@@ -53,6 +61,32 @@ pub(crate) fn helpful(
         sets.retain(|changes| !copies.are_too_few_for(changes, &policy));
     }
     sets
+}
+
+/// The name of the file that a service reads. Any other name stays as it is.
+fn stored_name<'a>(session: &'a Session, name: &'a str) -> &'a str {
+    let file = session.world.describe_service(name).and_then(|service| service.reads);
+    file.map_or(name, |file| session.file_name(file))
+}
+
+/// Whether a change that may save a file can help a service too.
+fn concerns_service(change: RemedyChange, service: &ServiceDescription, trouble: Trouble) -> bool {
+    match change {
+        RemedyChange::OneMoreServer => true,
+        _ if trouble == Trouble::Overloaded => false,
+        RemedyChange::Rule(PolicyRemedy::Control(_))
+        | RemedyChange::ThreeCoordinators
+        | RemedyChange::DefaultTimeouts
+        | RemedyChange::DefaultRule(_) => true,
+        _ => service.reads.is_some(),
+    }
+}
+
+/// A standby's capacity counts only once the load is shared, so an instance on a new server takes three changes.
+fn with_server_and_shared_load(singles: &[RemedyChange], servers: usize) -> Option<Vec<RemedyChange>> {
+    let instances = RemedyChange::Instances { instances: u8::try_from(servers + 1).ok()? };
+    let changes = vec![RemedyChange::ShareLoad, instances, RemedyChange::OneMoreServer];
+    changes.iter().all(|change| singles.contains(change)).then_some(changes)
 }
 
 /// Pairs each rule with those that the protocol recommends only after it. For example, a read quorum may overlap every write
@@ -112,19 +146,32 @@ fn edited_as(session: &Session) -> Option<DataType> {
         .then_some(first)
 }
 
-/// A scenario, and the file that a remedy has to save.
+/// A scenario, and the file or the service that a remedy has to save.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Design {
     pub scenario: Arc<Scenario>,
+    /// For a service, this is the file that it reads, or else its own name.
     pub file: String,
+    service: Option<String>,
 }
 
 impl Design {
+    /// `subject` is the name of a file or a service in `session`.
+    pub(crate) fn new(session: &Session, scenario: Arc<Scenario>, subject: &str) -> Self {
+        let service = session.world.describe_service(subject).map(|service| service.name);
+        Self { scenario, file: stored_name(session, subject).to_owned(), service }
+    }
+
+    pub(crate) fn has_file(&self) -> bool {
+        self.service.as_ref() != Some(&self.file)
+    }
+
     pub(crate) fn changed(&self, changes: &[RemedyChange]) -> Scenario {
         let mut changed = system::changed(&self.scenario, changes).unwrap_or_else(|| Scenario::clone(&self.scenario));
         changed.plan = self.translate(changes, &self.scenario.plan);
         for change in changes {
             change.apply(&mut changed, &self.file);
+            services::apply(*change, &mut changed, self.service.as_deref());
         }
         changed
     }
@@ -135,6 +182,10 @@ impl Design {
             let command = changes
                 .iter()
                 .try_fold(command, |command, change| change.translate(command, &self.file, &self.scenario))?;
+            if self.service.is_none() || command.service() != self.service.as_deref() {
+                return Some(TimedCommand { at, command });
+            }
+            let command = changes.iter().fold(command, |command, change| services::translate(*change, command));
             Some(TimedCommand { at, command })
         };
         commands.iter().cloned().filter_map(translate).collect()

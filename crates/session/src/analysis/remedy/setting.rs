@@ -84,6 +84,12 @@ fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
             Command::SetCopies { .. } => ("set_copies", vec![("copies", values::of_placement(Placement::EveryServer))]),
             Command::Read { from: ReadFrom::Primary, .. } => ("read", vec![("from", Value::Word("primary"))]),
             Command::Read { .. } => ("read", vec![]),
+            Command::AddService { instances, .. } => {
+                ("add_service", vec![("instances", usize::from(instances).into())])
+            }
+            Command::SetInstances { instances, .. } => {
+                ("set_instances", vec![("instances", usize::from(instances).into())])
+            }
             _ => ("delete", vec![]),
         };
         if let Command::WithOptions { options, .. } = timed.command {

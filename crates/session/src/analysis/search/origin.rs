@@ -7,15 +7,15 @@ use replicarium_consistency::Verdict as Linearizable;
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::{Property, ReadsForward};
 use replicarium_engine::sim::{Content, FileId, GroupId, ServerId, Span, ZoneId};
-use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, World};
+use replicarium_engine::world::ledger::{ROUTER_ASSUMPTION, Verdict};
+use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, ServiceDescription, World};
 use replicarium_scenario::Scenario;
 
 use super::bound::DiskBound;
 use super::role::Roles;
 use super::settings::{SearchError, SearchFault, SearchGoal, SearchSettings};
 use crate::analysis::adjustable::wanted_copies;
-use crate::analysis::experiment::settling::{failover_time, settling_limit, settling_time};
+use crate::analysis::experiment::settling::{settling_limit, settling_time};
 use crate::session::patience::client_timeout;
 use crate::session::{HistoryRecorder, Session};
 
@@ -108,6 +108,9 @@ impl Origin {
         targets.truncate(TARGETS_LIMIT);
         // The one with the fewest copies is the most likely to fail.
         targets.sort_by_key(|target| target.roles.members.len());
+        if targets.iter().any(|target| target.file.is_none()) {
+            notes.push(format!("A service only had to answer again once the faults had ended. {ROUTER_ASSUMPTION}"));
+        }
         let mut history = HistoryRecorder::default();
         history.read(&session, usize::MAX);
         history.retain(|file| targets.iter().any(|target| target.file == Some(file)));
@@ -165,7 +168,7 @@ impl Origin {
             coordinators: if session.names().stand_in().is_some() { 0 } else { world.settings().coordinators },
             zones: world.view().servers.iter().map(|server| (server.id, server.zone)).collect(),
             unit: world.settings().timing().units(1),
-            failover: failover_time(world).min(settling_limit(world)),
+            failover: world.settings().failover_time().min(settling_limit(world)),
             settling: settling_time(world).min(settling_limit(world)),
             first_event,
             repairs,
@@ -198,6 +201,12 @@ impl Target {
             holders.filter(|holder| holder.is_member).map(|holder| holder.server).collect();
         if members.is_empty() || world.fixed_servers(group).is_some() {
             members = world.fixed_servers(group).map_or_else(|| world.servers().collect(), <[ServerId]>::to_vec);
+        }
+        // A service fails with its file, so faults hit the servers of both.
+        if world.describe_service(&name).is_some_and(|service| service.reads.is_some()) {
+            let mut of_file = world.servers_of_service(&name);
+            of_file.retain(|server| !members.contains(server));
+            members.extend(of_file);
         }
         let roles = Roles::new(members, status.and_then(|status| status.leader));
         Some(Self {
@@ -237,7 +246,10 @@ fn stop_workloads(session: &mut Session) -> bool {
     let clients = session.world.clients().zip(&session.settings().clients);
     let running = clients.filter(|(_, settings)| settings.workload.is_some());
     let stop = |(client, _)| Command::SetWorkload { client, rate_per_second_hundredths: Some(0), read_percent: None };
-    let commands: Vec<Command> = running.map(stop).collect();
+    let services = session.world.service_names().filter_map(|name| session.world.describe_service(name));
+    let traffic = services.filter(|service| service.calls_per_second > 0);
+    let stop_traffic = |service: ServiceDescription| Command::SetTraffic { service: service.name, calls_per_second: 0 };
+    let commands: Vec<Command> = running.map(stop).chain(traffic.map(stop_traffic)).collect();
     commands.into_iter().filter(|command| session.apply(command.clone()).is_ok()).count() > 0
 }
 

@@ -169,7 +169,7 @@ impl RemedySearch {
             selection.drop_speculative();
         }
         Some(Self {
-            design: Design { scenario: past, file: file.clone() },
+            design: Design::new(&origin.session, past, file),
             until: origin.session.now().since(origin.session.start()),
             cause: Cause::Schedule(Schedule { target: 0, ..shrinker.original.clone() }),
             needed_faults: found.faults,
@@ -196,7 +196,7 @@ impl RemedySearch {
         let file = files.first()?.clone();
         let cluster = RunningCluster { session: session.clone(), attack, files, servers_limit };
         Some(Self {
-            design: Design { scenario: Arc::clone(session.scenario()), file: file.clone() },
+            design: Design::new(session, Arc::clone(session.scenario()), &file),
             until: session.now().since(session.start()),
             needed_faults: settings.faults,
             settings: SearchSettings { file: Some(file), ..settings },

@@ -3,12 +3,13 @@
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Event, EventKind, OperationKind};
+use replicarium_engine::world::{Event, EventKind, OperationKind, ServiceDescription};
 use serde::Serialize;
 
 use super::Trouble;
 use super::symptom::Symptom;
 use super::troubles::row_of;
+use super::troubles::service::failed_calls;
 use crate::session::{Session, Subject};
 
 /// What the same run looks like with a change.
@@ -82,6 +83,9 @@ impl Goal {
 
     /// Describes the file in a changed run, if the problem is gone. `is_lasting` is false if it comes back later.
     pub(super) fn saved(&self, session: &Session, is_lasting: bool, before: Told) -> Option<String> {
+        if let Some(service) = session.world.describe_service(&self.file) {
+            return self.symptom.is_served(session, &service).then(|| served(session, &service));
+        }
         let row = row_of(&session.world, &self.file);
         if self.trouble() == Trouble::Lost && row.as_ref().is_none_or(|row| row.acknowledged.is_none()) {
             let file = &self.file;
@@ -110,6 +114,9 @@ impl Goal {
     /// later or never.
     pub(super) fn recurs(&self, session: &Session, is_lasting: bool) -> bool {
         let world = &session.world;
+        if let Some(service) = world.describe_service(&self.file) {
+            return !self.symptom.is_served(session, &service);
+        }
         match row_of(world, &self.file) {
             Some(row) if row.acknowledged.is_some() => !(is_lasting && self.is_met(session, &row)),
             Some(row) if self.trouble() == Trouble::LostUnacknowledged => row.verdict == Verdict::LostUnacknowledged,
@@ -121,6 +128,16 @@ impl Goal {
     pub(super) fn is_met(&self, session: &Session, row: &LedgerRow) -> bool {
         self.symptom.kind().is_cured(session, row)
     }
+}
+
+fn served(session: &Session, service: &ServiceDescription) -> String {
+    let failed = match failed_calls(session, service.id).count() {
+        0 => "no call fails".to_owned(),
+        1 => "one call still fails".to_owned(),
+        count => format!("{count} calls still fail"),
+    };
+    let state = session.world.service_row(&service.name).map(|row| row.reason).unwrap_or_default();
+    format!("With this change, {failed}. {state}")
 }
 
 fn state(row: &LedgerRow) -> &'static str {

@@ -16,7 +16,12 @@ const CHANGES_LIMIT: usize = 3;
 
 pub(super) fn explain(session: &Session, name: &str, symptom: &Symptom, attribution: &Attribution) -> Account {
     let mut steps = Steps::new(session);
-    let summary = symptom.kind().explain(&mut steps, session, name, attribution);
+    let mut summary = symptom.kind().explain(&mut steps, session, name, attribution);
+    if let Symptom::Unserved(_, Some(cause)) = symptom {
+        let (file, of_file) = &**cause;
+        let why = of_file.kind().explain(&mut steps, session, file, attribution);
+        summary = summary.map(|summary| say![summary, why.map(|why| say![" ", why])]);
+    }
     // If the events don't explain it, fall back to the ledger's reason.
     let reason =
         || Some(say![Statement::quote(name), ": ", session.ledger_reason(row_of(&session.world, name)?.file).1]);

@@ -83,7 +83,8 @@ pub enum WhyError {
 }
 
 impl Session {
-    /// Explains the worst current problem of a file. Of its operations, only the last counts.
+    /// Explains the worst current problem of a file. Of its operations, only the last counts. For a service, it explains
+    /// why that is down or overloaded, or else its last failed call, or else its slowest call, if that was slow.
     ///
     /// It repeats the run with fewer faults to find the causes, up to a limit. [`CauseSearch`] does the same
     /// incrementally.
@@ -94,7 +95,7 @@ impl Session {
         CauseSearch::new(self, file).map(CauseSearch::finish)
     }
 
-    /// Like [`Self::why`], but explains why an operation failed, or why a read was stale or corrupt.
+    /// Like [`Self::why`], but explains why an operation failed, a read was stale or corrupt, or a call was slow.
     ///
     /// # Errors
     ///

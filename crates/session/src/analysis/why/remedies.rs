@@ -15,7 +15,7 @@ use super::changed_run::{ChangedRun, Outcome};
 use super::evidence::{Evidence, Goal, Told};
 use super::symptom::Symptom;
 use super::variation::{Layout, OriginalFailure, Split, Variation, elected, onset};
-use super::{EVENTS_BUDGET, Trouble, WhyError};
+use super::{EVENTS_BUDGET, Explanation, WhyError};
 use crate::analysis::Progress;
 use crate::analysis::adjustable::holders_before;
 use crate::analysis::experiment::settling::settling_time;
@@ -123,8 +123,12 @@ impl Remedies {
     /// # Errors
     /// If there is no such file, or nothing is wrong with it.
     pub fn new(session: &Session, file: &str) -> Result<Self, WhyError> {
-        let symptom = Symptom::of_file(session, file)?;
-        let explanation = session.explain_symptom(file, &symptom);
+        let subject = file;
+        let symptom = Symptom::of_file(session, subject)?;
+        let design = Design::new(session, Arc::clone(session.scenario()), subject);
+        // The faults are aimed at the copies of a service's file.
+        let file = design.file.as_str();
+        let explanation = Explanation { file: file.to_owned(), ..session.explain_symptom(subject, &symptom) };
         let trouble = explanation.trouble;
         let scenario = Arc::clone(session.scenario());
         let commands = session.commands_since_entry();
@@ -143,12 +147,12 @@ impl Remedies {
             names: session.names(),
             seed: session.seed(),
             until: session.now().since(session.start()),
-            goal: Goal { file: file.to_owned(), symptom, settling },
+            goal: Goal { file: subject.to_owned(), symptom, settling },
             failure,
             responses: Told::of(session, file),
-            design: Design { scenario, file: file.to_owned() },
             commands,
-            selection: Selection::new(helpful(session, file, trouble, copies, since)),
+            selection: Selection::new(helpful(session, subject, trouble, copies, since)),
+            design,
             current: None,
             runs: 0,
             events_left: EVENTS_BUDGET,
@@ -199,7 +203,7 @@ impl Remedies {
                         let leader = opened
                             .ok()
                             .flatten()
-                            .and_then(|opened| elected(&opened.session, &self.goal.file, opened.session.now()));
+                            .and_then(|opened| elected(&opened.session, &self.design.file, opened.session.now()));
                         let next =
                             candidate.confirming.as_mut().and_then(|confirming| confirming.variations.last_mut());
                         if let Some(variation) = next {
@@ -244,9 +248,8 @@ impl Remedies {
         // to block a write keeps every copy up to date.
         let is_accident = matches!(self.goal.symptom, Symptom::Copy(..))
             && candidate.changes.iter().any(|change| change.is_speculative());
-        let may_withhold = self.selection.fallback.is_none()
-            && !matches!(self.goal.trouble(), Trouble::Unavailable | Trouble::Failed)
-            && !is_accident;
+        let may_withhold =
+            self.selection.fallback.is_none() && !self.goal.trouble().is_about_availability() && !is_accident;
         candidate.confirming.as_ref().is_some_and(|confirming| may_withhold || !confirming.remedy.withholds)
     }
 
@@ -259,11 +262,11 @@ impl Remedies {
         }
         // Only the changed run has names for the servers that it adds.
         let sentence = outcome.session.named(self.goal.saved(&outcome.session, outcome.is_lasting, self.responses)?);
-        let with = Told::of(&outcome.session, &self.goal.file);
+        let with = Told::of(&outcome.session, &self.design.file);
         let commands_skipped =
             outcome.skipped + self.commands.len() - self.design.translate(changes, &self.commands).len();
         let cost = Told::cost(self.responses, with);
-        let layout = self.failure.layout(changes, &outcome.session, &self.goal.file);
+        let layout = self.failure.layout(changes, &outcome.session, &self.design.file);
         if self.failure.is_dodged(changes, &layout) {
             return None;
         }
@@ -281,13 +284,13 @@ impl Remedies {
         }
         variations.reverse();
         // A setting that refuses every write, even without a fault, is no remedy.
-        variations.extend((with.acknowledged == 0).then(|| self.failure.healthy()));
+        variations.extend((with.acknowledged == 0 && self.design.has_file()).then(|| self.failure.healthy()));
         Some(Confirming { remedy, layout, variations })
     }
 
     fn survives_variation(&mut self, confirming: &mut Confirming, outcome: &Outcome) -> bool {
         let Some(variation) = confirming.variations.pop() else { return true };
-        let responses = || Told::of(&outcome.session, &self.goal.file);
+        let responses = || Told::of(&outcome.session, &self.design.file);
         if !variation.has_change {
             let recurs = self.goal.recurs(&outcome.session, outcome.is_lasting);
             confirming.variations.retain(|other| other.has_change || !recurs);

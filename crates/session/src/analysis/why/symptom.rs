@@ -1,6 +1,7 @@
-//! Which trouble a file has, in a form that can be looked for in another run.
+//! Which trouble a file or a service has, in a form that can be looked for in another run.
 
 use replicarium_engine::sim::OperationId;
+use replicarium_engine::world::ServiceDescription;
 use replicarium_engine::world::ledger::LedgerRow;
 
 use super::troubles::anomaly::Anomaly;
@@ -12,6 +13,7 @@ use super::troubles::failure::Failed;
 use super::troubles::loss::Lost;
 use super::troubles::outage::Outage;
 use super::troubles::probed::Probed;
+use super::troubles::service::{SlowCall, Unserved, failed_calls, slowest_call};
 use super::troubles::{Kind, row_of};
 use super::{Trouble, WhyError};
 use crate::session::{Session, Subject};
@@ -28,11 +30,17 @@ pub(super) enum Symptom {
     Divergence,
     Doubling(Doubling),
     Probed(Probed),
+    /// With the name and the symptom of its file, if that is the cause.
+    Unserved(Unserved, Option<Box<(String, Symptom)>>),
+    Slow(SlowCall),
 }
 
 impl Symptom {
     /// The worst current problem of a file. Of its operations, only the last counts.
     pub(super) fn of_file(session: &Session, name: &str) -> Result<Self, WhyError> {
+        if let Some(service) = session.world.describe_service(name) {
+            return Self::of_service(session, &service).ok_or_else(|| WhyError::NothingWrong(name.to_owned()));
+        }
         let Some(row) = row_of(&session.world, name) else {
             // A client may have requested a file that no server ever logged.
             let mut failures = session.events().about(Subject::Failure).rev().filter_map(|event| ended(&event.kind));
@@ -41,6 +49,27 @@ impl Symptom {
             return failed.ok_or_else(|| WhyError::NoSuchFile(name.to_owned()));
         };
         Self::worst(session, &row).ok_or_else(|| WhyError::NothingWrong(name.to_owned()))
+    }
+
+    /// Its present trouble, or else its last failed call, or else its slowest one.
+    fn of_service(session: &Session, service: &ServiceDescription) -> Option<Self> {
+        if let Some(unserved) = Unserved::of(session, &service.name) {
+            let file = service.reads.filter(|_| unserved.trouble.lacks_file).map(|file| session.file_name(file));
+            let of_file = file.and_then(|file| Some(Box::new((file.to_owned(), Self::of_file(session, file).ok()?))));
+            return Some(Self::Unserved(unserved, of_file));
+        }
+        let failed = failed_calls(session, service.id).next_back().and_then(|event| Some(ended(&event.kind)?.0));
+        Self::of_operation(session, failed.or_else(|| slowest_call(session, service.id))?).ok()
+    }
+
+    /// Whether a service is free of it in a changed run, and of what it could have turned into.
+    pub(super) fn is_served(&self, run: &Session, service: &ServiceDescription) -> bool {
+        if let Self::Unserved(unserved, _) = self {
+            return unserved.trouble_in(run, &service.name).is_none();
+        }
+        failed_calls(run, service.id).next().is_none()
+            && (self.trouble() != Trouble::Slow || slowest_call(run, service.id).is_none())
+            && run.world.lasting_service_trouble(&service.name).is_none()
     }
 
     fn worst(session: &Session, row: &LedgerRow) -> Option<Self> {
@@ -61,10 +90,10 @@ impl Symptom {
 
     pub(super) fn of_operation(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
         let ending = Box::new(Ending::of(session, operation)?);
-        Ok(if ending.trouble == Trouble::Failed {
-            Self::Failed(Failed::Ended(ending))
-        } else {
-            Self::Read(BadRead(ending))
+        Ok(match ending.trouble {
+            Trouble::Failed => Self::Failed(Failed::Ended(ending)),
+            Trouble::Slow => Self::Slow(SlowCall(ending)),
+            _ => Self::Read(BadRead(ending)),
         })
     }
 
@@ -78,6 +107,8 @@ impl Symptom {
             Self::Anomaly(kind) => kind,
             Self::Doubling(kind) => kind,
             Self::Probed(kind) => kind,
+            Self::Unserved(kind, _) => kind,
+            Self::Slow(kind) => kind,
             Self::Divergence => &Divergence,
         }
     }
@@ -89,7 +120,9 @@ impl Symptom {
     /// The operation that it is about, if one has ended badly.
     pub(super) fn ending(&self) -> Option<&Ending> {
         match self {
-            Self::Read(BadRead(ending)) | Self::Failed(Failed::Ended(ending)) => Some(ending),
+            Self::Read(BadRead(ending)) | Self::Failed(Failed::Ended(ending)) | Self::Slow(SlowCall(ending)) => {
+                Some(ending)
+            }
             _ => None,
         }
     }

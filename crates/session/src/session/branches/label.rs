@@ -53,6 +53,14 @@ pub fn label(command: &Command) -> String {
         Command::CrashCoordinator { node } => format!("crash {node}"),
         Command::RestartCoordinator { node } => format!("restart {node}"),
         Command::Call { service } => format!("call {service}"),
+        Command::AddService { service, .. } => format!("add the service {service}"),
+        Command::RemoveService { service } => format!("remove the service {service}"),
+        Command::SetInstances { service, instances, .. } => {
+            format!("give {service} {}", replicarium_engine::text::counted((*instances).into(), "instance"))
+        }
+        Command::SetService { service, .. } => format!("change the service {service}"),
+        Command::SetTraffic { service, calls_per_second: 0 } => format!("stop the traffic to {service}"),
+        Command::SetTraffic { service, .. } => format!("change the traffic to {service}"),
         Command::ForceTimeout { server } => format!("force a timeout on {server}"),
         Command::ForceConfiguration { server } => format!("force a new configuration on {server}"),
         Command::DropMessage { from, to, .. } => format!("drop a message from {from} to {to}"),

@@ -143,6 +143,9 @@ table! {
     Kind::CoordinatorCrashed { node } | Kind::CoordinatorRestarted { node } =>
         incident(Fault, at(NodeId::Coordinator(*node))), [];
     Kind::CopiesPlaced { file, .. } => incident(Data, Coordinator), [file];
+    Kind::InstancesPlaced { file, .. } | Kind::ServiceChanged { file, .. } | Kind::ServiceRemoved { file } =>
+        incident(Decision, Coordinator), [file];
+    Kind::TrafficChanged { file, .. } => incident(Client, Nowhere), [file];
     Kind::RemovalWaits { .. } | Kind::RemovalWaitsForService { .. } => incident(Data, Coordinator), [];
     Kind::ServerLeaves { .. } => incident(Fault, Coordinator), [];
     Kind::ZoneFailed { .. }

@@ -1,4 +1,4 @@
-//! The setup before the learner enters: the initial files are written and acknowledged.
+//! The setup before the learner enters: the initial files are written and acknowledged, and the services start.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -38,6 +38,8 @@ enum Next {
     AwaitEarliestEntry,
     /// Wait for the acks of all writes. Holds the time of the next check.
     AwaitAll(Time),
+    /// Wait until the services take calls. Holds the time of the next check.
+    AwaitServices(Time),
     Over,
 }
 
@@ -51,6 +53,8 @@ pub(super) struct Entry {
     observer: Observer,
     /// The number of writes that have been submitted.
     written: usize,
+    /// The traffic of the services, which begins when the learner enters.
+    traffic: Vec<Command>,
     next: Next,
     stride: Stride,
 }
@@ -65,6 +69,7 @@ impl Entry {
                 .with_workload_files(scenario.workload_files()),
             observer: Observer::default(),
             written: 0,
+            traffic: Vec::new(),
             next: Next::Settle,
             stride: Stride::default(),
         }
@@ -114,7 +119,13 @@ impl Entry {
             Next::AwaitAll(poll_at) => {
                 if self.step_towards(poll_at) {
                     let again = Next::AwaitAll(self.world.now() + POLL_INTERVAL);
-                    self.next = if self.is_worth_waiting() { again } else { Next::Over };
+                    self.next = if self.is_worth_waiting() { again } else { self.set_up_services() };
+                }
+            }
+            Next::AwaitServices(poll_at) => {
+                if self.step_towards(poll_at) {
+                    let again = Next::AwaitServices(self.world.now() + POLL_INTERVAL);
+                    self.next = if !self.are_services_ready() && self.has_time() { again } else { Next::Over };
                 }
             }
             Next::Over => {}
@@ -122,8 +133,36 @@ impl Entry {
     }
 
     /// Turns the prepared world into a session.
-    pub fn enter(self) -> Session {
+    pub fn enter(mut self) -> Session {
+        for command in std::mem::take(&mut self.traffic) {
+            self.apply(command);
+        }
         Session::enter(self.scenario, self.seed, self.world, self.observer)
+    }
+
+    fn set_up_services(&mut self) -> Next {
+        let commands = self.scenario.service_commands();
+        if commands.is_empty() {
+            return Next::Over;
+        }
+        for command in commands {
+            if matches!(command, Command::SetTraffic { .. }) { self.traffic.push(command) } else { self.apply(command) }
+        }
+        // The standbys learn their role with the next heartbeat.
+        Next::AwaitServices(
+            self.world.now() + self.scenario.settings.timing().units(FIRST_LEASE_UNITS).min(OPENING_LIMIT),
+        )
+    }
+
+    /// The parser has validated the command. Only a remedy under test may ask for more instances than there are servers.
+    fn apply(&mut self, command: Command) {
+        if self.world.apply(command).is_ok() {
+            self.observer.observe(&self.world);
+        }
+    }
+
+    fn are_services_ready(&self) -> bool {
+        self.world.service_names().all(|name| self.world.service_outage(name).is_none())
     }
 
     fn write(&mut self) {
@@ -151,8 +190,12 @@ impl Entry {
     }
 
     fn is_worth_waiting(&self) -> bool {
+        !self.is_acknowledged() && self.has_time()
+    }
+
+    fn has_time(&self) -> bool {
         let limit = self.scenario.settings.timing().round_trips(OPENING_ROUND_TRIPS).clamp(OPENING_LIMIT, RUN_LIMIT);
-        !self.is_acknowledged() && self.world.now() < Time::ZERO + limit && self.has_room()
+        self.world.now() < Time::ZERO + limit && self.has_room()
     }
 
     fn earliest_entry(&self) -> Time {

@@ -1,6 +1,8 @@
 //! Changes that may save a file, ordered by cost: policy rules, which know their own price, and other scenario
 //! settings.
 
+pub(super) mod services;
+
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::notation::exact;
 use replicarium_engine::replication::{
@@ -55,6 +57,13 @@ pub enum RemedyChange {
     IdempotencyKey,
     /// Give the rule of `[policy]` with this name its default again.
     DefaultRule(&'static str),
+    /// Run more instances of the service.
+    Instances {
+        /// The number of instances.
+        instances: u8,
+    },
+    /// Let all instances of the service take calls.
+    ShareLoad,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -132,10 +141,11 @@ impl RemedyChange {
     }
 
     /// The kind of cost, and how many disks or machines it takes.
-    fn price(self) -> (Price, u8) {
+    pub(super) fn price(self) -> (Price, u8) {
         match self {
             Self::Rule(remedy) => (remedy.price(), 0),
-            Self::ReadFromPrimary => (Price::Load, 0),
+            Self::ReadFromPrimary | Self::ShareLoad => (Price::Load, 0),
+            Self::Instances { instances } => (Price::Disks, instances),
             Self::IdempotencyKey => (Price::NextToNothing, 0),
             Self::AnyStandby | Self::DefaultRule(_) => (Price::Trust, 0),
             Self::AckLevel(_) => (Price::Waiting, 0),
@@ -169,7 +179,7 @@ impl RemedyChange {
                 happened(|kind| matches!(kind, EventKind::CopyRotted { .. }))
             }
             Self::Rule(PolicyRemedy::Control(ControlRemedy::ReadLease)) | Self::ReadFromPrimary => !trouble.is_loss(),
-            _ if self.weakens() => matches!(trouble, Trouble::Unavailable | Trouble::Failed),
+            _ if self.weakens() => trouble.is_about_availability(),
             _ => true,
         }
     }
@@ -235,6 +245,8 @@ impl RemedyChange {
             Self::IdempotencyKey => settings.clients.iter_mut().for_each(|client| client.with_key = true),
             // One may be valid only with another, so `system::changed` applies them together.
             Self::System(_) => {}
+            #[expect(clippy::match_same_arms, reason = "`services::apply` knows the service")]
+            Self::Instances { .. } | Self::ShareLoad => {}
             Self::AckLevel(least) => ack_level::raise_clients(&mut settings.policy, least),
             Self::DefaultRule(name) => settings.policy.control = defaults::with_default(settings.policy.control, name),
             Self::AnyStandby => settings.policy.control.standbys = Standbys::default(),
@@ -259,6 +271,7 @@ impl RemedyChange {
         let changes_settings = match self {
             Self::ReadFromPrimary => {
                 scenario.settings.clients.iter().any(|client| client.read_from != ReadTarget::Primary)
+                    || !services::declared_to_read_replicas(scenario).is_empty()
             }
             Self::AckLevel(least) => {
                 scenario.settings.policy.clients.iter().any(|(_, own)| ack_level::raised(own, least) != own)
@@ -339,6 +352,7 @@ impl RemedyChange {
                     changes.into_iter().filter(|other| Some(other.name()) != self.rule()).collect();
                 (!changes.is_empty()).then_some(Command::SetPolicy { changes })
             }
+            (Self::ReadFromPrimary, command) => Some(services::from_primary(command)),
             (_, command) => Some(command),
         }
     }
@@ -358,6 +372,8 @@ impl RemedyChange {
             Self::Copies { .. } => "more disk space and more acks for each write",
             Self::ThreeCoordinators => "two more machines for the coordinator",
             Self::OneMoreServer => "one more machine",
+            Self::Instances { .. } => "more servers that run the service",
+            Self::ShareLoad => "less capacity after a failure than before it",
             Self::DefaultTimeouts => "a longer wait before a client learns of a failure",
             Self::Setting(_) | Self::System(_) if self.weakens() => "a weaker guarantee",
             Self::Setting(_) | Self::System(_) | Self::DefaultRule(_) => "the setting's usual trade-off",
@@ -372,6 +388,8 @@ impl RemedyChange {
             Self::System(safeguard) => describe_safeguard(safeguard),
             Self::ReadFromPrimary => "read from the primary only".to_owned(),
             Self::Copies { copies } => format!("keep {copies} copies of the file"),
+            Self::Instances { instances } => format!("run {instances} instances of the service"),
+            Self::ShareLoad => "let the instances share the load".to_owned(),
             Self::ThreeCoordinators => "run the coordinator on three nodes".to_owned(),
             Self::OneMoreServer => "add one server in a new zone".to_owned(),
             Self::Setting(setting) => setting.describe(),

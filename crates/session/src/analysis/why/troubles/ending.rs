@@ -1,12 +1,13 @@
 //! How an operation ended, and the same operation in another run.
 
-use replicarium_engine::sim::{FileId, OperationId, Time};
+use replicarium_engine::client::Refusal;
+use replicarium_engine::sim::{FileId, NodeId, OperationId, Span, Time};
 use replicarium_engine::world::{Event, EventKind};
 
 use crate::analysis::{Trouble, WhyError};
 use crate::session::{Session, Subject};
 
-/// An operation that failed, or returned stale or corrupt data.
+/// An operation that failed, returned stale or corrupt data, or was a slow call.
 #[derive(Clone, Debug)]
 pub(crate) struct Ending {
     pub operation: OperationId,
@@ -25,7 +26,7 @@ impl Ending {
             return Err(WhyError::NoSuchOperation(operation));
         };
         let ending = of_it().find(|event| ended(&event.kind).is_some()).and_then(|ended| {
-            let trouble = trouble_of(session, &ended.kind)?;
+            let trouble = trouble_between(session, started.at, &ended)?;
             let rank = starts_at(session, started.at).position(|other| other == operation)?;
             Some(Ending { operation, started, ended, trouble, rank })
         });
@@ -36,8 +37,21 @@ impl Ending {
     pub fn recurs_in(&self, run: &Session) -> Option<bool> {
         let Some(operation) = starts_at(run, self.started.at).nth(self.rank) else { return Some(false) };
         let end = run.events().about(Subject::Operation(operation)).find(|event| ended(&event.kind).is_some())?;
-        Some(trouble_of(run, &end.kind) == Some(self.trouble))
+        Some(trouble_between(run, self.started.at, &end) == Some(self.trouble))
     }
+}
+
+fn trouble_between(session: &Session, started: Time, end: &Event) -> Option<Trouble> {
+    let is_slow = slow_after(session, &end.kind).is_some_and(|limit| end.at.since(started) > limit);
+    trouble_of(session, &end.kind).or(is_slow.then_some(Trouble::Slow))
+}
+
+/// How long the call that an event ends may take: the time for its work, and its client's timeout for one attempt.
+pub(super) fn slow_after(session: &Session, end: &EventKind) -> Option<Span> {
+    let EventKind::OperationServed { client: NodeId::Client(client), file, .. } = end else { return None };
+    let capacity = session.world.describe_service(session.file_name(*file)).and_then(|service| service.capacity);
+    let work = capacity.map_or(Span::ZERO, |rate| Span::from_micros(1_000_000 / u64::from(rate)));
+    Some(session.settings().clients.get(usize::from(client.0).checked_sub(1)?)?.attempt_time_out + work)
 }
 
 /// What was wrong with each operation on a file that ended badly.
@@ -60,6 +74,8 @@ pub(crate) fn ended(kind: &EventKind) -> Option<(OperationId, FileId)> {
 /// What is wrong with the way in which an operation ended.
 pub(crate) fn trouble_of(session: &Session, end: &EventKind) -> Option<Trouble> {
     match end {
+        // The reader has failed, and not the file.
+        EventKind::OperationRefused { refusal: Refusal::InstanceStopped, .. } => None,
         EventKind::OperationFound { corrupt: true, .. } => Some(Trouble::Corrupt),
         EventKind::OperationFound { operation, .. } => session.missed_by(*operation).map(|_| Trouble::Stale),
         EventKind::OperationRefused { .. } | EventKind::OperationUnknown { .. } => Some(Trouble::Failed),

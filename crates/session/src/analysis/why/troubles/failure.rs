@@ -123,7 +123,7 @@ fn blamed_stops(diagnosis: &Statement, events: EventList<'_>, started: EventId) 
 }
 
 /// The faults that stopped a server.
-fn stops(events: EventList<'_>, of: ServerId) -> impl DoubleEndedIterator<Item = EventId> {
+pub(super) fn stops(events: EventList<'_>, of: ServerId) -> impl DoubleEndedIterator<Item = EventId> {
     let stops = events.incidents().iter().filter(move |event| match event.kind {
         EventKind::ServerCrashed { server, .. }
         | EventKind::ServerKilled { server }

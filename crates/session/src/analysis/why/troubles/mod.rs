@@ -11,6 +11,7 @@ pub(in crate::analysis) mod loss;
 pub(super) mod outage;
 pub(super) mod probe;
 pub(super) mod probed;
+pub(super) mod service;
 
 use replicarium_engine::check::Statement;
 use replicarium_engine::world::World;
@@ -32,7 +33,9 @@ pub(super) trait Kind {
     fn is_in(&self, run: &Session, name: &str) -> Option<bool>;
 
     /// Whether a changed run is free of it, and of what it could have turned into.
-    fn is_cured(&self, run: &Session, row: &LedgerRow) -> bool;
+    fn is_cured(&self, run: &Session, row: &LedgerRow) -> bool {
+        self.is_in(run, &row.name) == Some(false)
+    }
 
     /// Lists the events that led to it, and returns their summary.
     fn explain(

@@ -1,0 +1,171 @@
+//! Services, their instances and their calls.
+
+use std::collections::BTreeMap;
+
+use replicarium_engine::check::Oracle as _;
+use replicarium_engine::world::ledger::ServiceVerdict;
+use replicarium_engine::world::{Command, CommandError, ServiceDescription};
+use replicarium_scenario::toml_string;
+
+use super::requests::Request;
+use super::{Cluster, toml_list};
+use crate::error::{Error, ErrorKind};
+use crate::lag;
+
+/// The options of [`Cluster::add_service`] and [`Cluster::change_service`].
+#[derive(Clone, Debug, Default)]
+#[must_use]
+pub struct ServiceOptions {
+    /// Each in the syntax of a scenario, whose reader checks it.
+    fields: BTreeMap<&'static str, String>,
+}
+
+impl ServiceOptions {
+    /// No option is set.
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// How many instances a new service has. The default is one, or one for each of [`Self::servers`].
+    pub fn instances(self, count: u8) -> Self {
+        self.with("instances", count.to_string())
+    }
+
+    /// The servers of a new service's first instances. The cluster chooses the others.
+    pub fn servers(self, servers: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+        self.with("servers", toml_list(servers))
+    }
+
+    /// Which instances serve: `active-standby` (the default) or `active-active`.
+    pub fn mode(self, mode: &str) -> Self {
+        self.with("mode", toml_string(mode))
+    }
+
+    /// The file that each call reads and returns. With an empty name it reads none, which is the default.
+    pub fn reads(self, file: &str) -> Self {
+        self.with("reads", toml_string(file))
+    }
+
+    /// Which copy it reads: `primary` (the default), `nearest` or `any`.
+    pub fn read_from(self, copy: &str) -> Self {
+        self.with("read_from", toml_string(copy))
+    }
+
+    /// The calls per second that one instance can serve.
+    pub fn capacity(self, calls_per_second: u32) -> Self {
+        self.with("capacity", calls_per_second.to_string())
+    }
+
+    /// An instance can serve any number of calls, which is the default.
+    pub fn unlimited_capacity(self) -> Self {
+        self.with("capacity", toml_string("unlimited"))
+    }
+
+    /// How many calls can wait at an instance. The default is 20.
+    pub fn queue(self, length: u16) -> Self {
+        self.with("queue", length.to_string())
+    }
+
+    fn with(mut self, key: &'static str, value: String) -> Self {
+        self.fields.insert(key, value);
+        self
+    }
+
+    fn table(&self, service: &str) -> String {
+        let name = format!("service = {}", toml_string(service));
+        let fields = self.fields.iter().map(|(key, value)| format!("{key} = {value}"));
+        format!("{{ {} }}", [name].into_iter().chain(fields).collect::<Vec<_>>().join(", "))
+    }
+}
+
+/// A service's answer to a call.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Response {
+    /// The server whose instance answered.
+    pub server: String,
+    /// The text of the file that it read. It is empty if the service reads none.
+    pub text: String,
+    /// Whether that text lacks a write that was acknowledged before the read.
+    pub is_stale: bool,
+}
+
+impl Cluster {
+    /// Adds a service, and waits until it takes calls.
+    pub fn add_service(&mut self, service: &str, options: &ServiceOptions) -> Result<(), Error> {
+        self.execute_entry(&format!("add_service = {}", options.table(service)))?;
+        self.wait_for_service(service)
+    }
+
+    /// Changes options of a service. The others stay as they are.
+    pub fn change_service(&mut self, service: &str, options: &ServiceOptions) -> Result<(), Error> {
+        if options.fields.contains_key("instances") || options.fields.contains_key("servers") {
+            let reason = "only a new service takes instances and servers as options; set its instances instead";
+            return Err(self.error(ErrorKind::Invalid, reason));
+        }
+        self.execute_entry(&format!("set_service = {}", options.table(service)))?;
+        if options.fields.contains_key("mode") { self.wait_for_service(service) } else { Ok(()) }
+    }
+
+    /// Removes a service, and stops its traffic.
+    pub fn remove_service(&mut self, service: &str) -> Result<(), Error> {
+        self.execute(vec![Command::RemoveService { service: service.to_owned() }]).map(drop)
+    }
+
+    /// Sets a service's number of instances, and waits until the new ones run.
+    pub fn set_instances(&mut self, service: &str, instances: u8) -> Result<(), Error> {
+        self.execute(vec![Command::SetInstances { service: service.to_owned(), instances, server: None }])?;
+        self.wait_for_service(service)
+    }
+
+    /// Like [`Self::set_instances`]. The server gains an instance, or loses the one it has.
+    pub fn set_instances_on(&mut self, service: &str, instances: u8, server: &str) -> Result<(), Error> {
+        let server = Some(self.find_server(server)?);
+        self.execute(vec![Command::SetInstances { service: service.to_owned(), instances, server }])?;
+        self.wait_for_service(service)
+    }
+
+    /// Starts or changes a steady stream of calls, or stops it with 0. No time passes.
+    pub fn set_traffic(&mut self, service: &str, calls_per_second: u32) -> Result<(), Error> {
+        self.execute(vec![Command::SetTraffic { service: service.to_owned(), calls_per_second }]).map(drop)
+    }
+
+    /// Calls a service, and waits for its answer.
+    ///
+    /// # Errors
+    /// [`ErrorKind::Lost`] if its file is lost, and [`ErrorKind::Unavailable`] if it gives no answer for another reason.
+    pub fn call(&mut self, service: &str) -> Result<Response, Error> {
+        let request = self.start_call(service)?;
+        self.wait(&request)
+    }
+
+    /// Starts a call. No time passes.
+    pub fn start_call(&mut self, service: &str) -> Result<Request<Response>, Error> {
+        self.start_request(vec![Command::Call { service: service.to_owned() }], |reply| {
+            Ok(Response { server: reply.server, text: String::from_utf8(reply.bytes)?, is_stale: reply.is_stale })
+        })
+    }
+
+    /// The running servers that have an instance of a service.
+    pub fn instances(&self, service: &str) -> Result<Vec<String>, Error> {
+        let servers = self.find_service(service)?.servers.into_iter();
+        Ok(self.labels(servers.filter(|server| self.session.world().is_up(*server))))
+    }
+
+    /// The ledger's verdict on a service now. It comes from trial calls and kills in copies of the cluster.
+    pub fn service_verdict(&self, service: &str) -> Result<ServiceVerdict, Error> {
+        Ok(self.session.service_row(service).ok_or_else(|| self.unknown_service(service))?.verdict)
+    }
+
+    fn wait_for_service(&mut self, service: &str) -> Result<(), Error> {
+        self.run_until(&format!("Starting {service}"), |world| lag::of_service(world, service))
+    }
+
+    fn find_service(&self, name: &str) -> Result<ServiceDescription, Error> {
+        self.session.world().describe_service(name).ok_or_else(|| self.unknown_service(name))
+    }
+
+    fn unknown_service(&self, name: &str) -> Error {
+        self.refusal(&CommandError::NoSuchService(name.to_owned()))
+    }
+}

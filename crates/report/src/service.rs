@@ -1,0 +1,76 @@
+//! The ledger's lines about services.
+
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::ledger::SinglePoint;
+use replicarium_session::Session;
+use serde::Serialize;
+
+use super::labels::ServiceVerdictLabel;
+
+/// A service, and the verdict on it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "api", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ServiceReport {
+    /// Its name.
+    pub name: String,
+    /// The verdict.
+    pub verdict: ServiceVerdictLabel,
+    /// The verdict in sentences, with its reason, and what the service waits for or needs.
+    pub reason: String,
+    /// The servers that should run an instance, whether they are up or not.
+    pub servers: Vec<String>,
+    /// The servers that take its calls now.
+    pub active: Vec<String>,
+    /// The file that each call reads. Omitted if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reads: Option<String>,
+    /// Its traffic.
+    pub calls_per_second: u32,
+    /// The servers whose kill would stop or overload it. They are tried only while it is up.
+    pub single_points: Vec<SinglePointReport>,
+}
+
+/// A server whose kill stops or overloads a service, as a trial has shown.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "api", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SinglePointReport {
+    /// The server.
+    pub server: String,
+    /// The service's state after the failover, before any instance is replaced.
+    pub verdict: ServiceVerdictLabel,
+    /// The cause, as a clause.
+    pub cause: String,
+}
+
+impl ServiceReport {
+    /// The reports of all services of a session.
+    #[must_use]
+    pub fn all(session: &Session) -> Vec<Self> {
+        session.world().service_names().filter_map(|name| Self::new(session, name)).collect()
+    }
+
+    fn new(session: &Session, name: &str) -> Option<Self> {
+        let service = session.world().describe_service(name)?;
+        let row = session.service_row(name)?;
+        let ids = |servers: &[ServerId]| servers.iter().map(ToString::to_string).collect();
+        let point = |point: SinglePoint| SinglePointReport {
+            server: point.server.to_string(),
+            verdict: ServiceVerdictLabel::from(&point.trouble.verdict),
+            cause: point.trouble.cause,
+        };
+        Some(Self {
+            name: row.name,
+            verdict: ServiceVerdictLabel::from(&row.verdict),
+            reason: row.reason,
+            servers: ids(&service.servers),
+            active: ids(&service.active),
+            reads: service.reads.map(|file| session.file_name(file).to_owned()),
+            calls_per_second: service.calls_per_second,
+            single_points: row.single_points.into_iter().map(point).collect(),
+        })
+    }
+}

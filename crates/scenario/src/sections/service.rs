@@ -1,0 +1,223 @@
+//! The section `[[services]]`, and the commands that add and change a service.
+
+use core::fmt;
+
+use replicarium_engine::notation::{ServerName, Whole};
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::{CALLS_PER_SECOND_LIMIT, Command, QUEUE_LIMIT, ServiceOption, ServiceSettings};
+use serde::Deserialize;
+use serde::de::{Deserializer, Error, Unexpected, Visitor};
+
+use crate::syntax::keywords::{ReadTargetWord, ServiceModeWord};
+
+/// The word for a capacity without a limit.
+pub(crate) const UNLIMITED: &str = "unlimited";
+
+type InstanceCount = Whole<u8, 1, 255>;
+type CallRate = Whole<u32, 0, { CALLS_PER_SECOND_LIMIT as i64 }>;
+type QueueLength = Whole<u16, 0, { QUEUE_LIMIT as i64 }>;
+
+/// Declares a table that has a service's options after its own fields. Serde can't flatten a strict table.
+macro_rules! with_options {
+    ($(#[$meta:meta])* $form:ident as $schema:literal { $($fields:tt)* }) => {
+        $(#[$meta])*
+        #[derive(Clone, Debug, Deserialize)]
+        #[serde(deny_unknown_fields, expecting = "a table")]
+        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = $schema))]
+        pub(crate) struct $form {
+            $($fields)*
+            /// Which instances serve: "active-standby" (the default) for the primary only, "active-active" for all.
+            mode: Option<ServiceModeWord>,
+            /// The file that each call reads and returns, or "" for none (the default).
+            reads: Option<String>,
+            /// Which copy of that file it reads: "primary" (the default), "nearest" or "any".
+            read_from: Option<ReadTargetWord>,
+            /// The calls per second that one instance can serve, or "unlimited" (the default).
+            capacity: Option<CapacityForm>,
+            /// How many calls can wait at an instance. Defaults to 20.
+            queue: Option<QueueLength>,
+        }
+
+        impl $form {
+            fn options(&self) -> Vec<ServiceOption> {
+                let options = [
+                    self.mode.map(|mode| ServiceOption::Mode(mode.0)),
+                    self.reads.clone().map(|file| ServiceOption::Reads(Some(file).filter(|file| !file.is_empty()))),
+                    self.read_from.map(|target| ServiceOption::ReadFrom(target.0)),
+                    self.capacity.map(|capacity| ServiceOption::Capacity(capacity.0)),
+                    self.queue.map(|length| ServiceOption::Queue(length.0)),
+                ];
+                options.into_iter().flatten().collect()
+            }
+        }
+    };
+}
+
+with_options! {
+    /// A redundant service. Its instances keep no data, so any of them can replace another.
+    ServiceForm as "Service" {
+        /// The name that clients use to call the service.
+        pub name: String,
+        /// How many instances the cluster places, moves and replaces. Defaults to 1, unless `servers` is given.
+        instances: Option<InstanceCount>,
+        /// The servers of its first instances. Without `instances`, it stays on exactly these servers.
+        servers: Option<Vec<ServerName>>,
+        /// A steady stream of calls, per second. By default there is none.
+        traffic: Option<CallRate>,
+    }
+}
+
+with_options! {
+    /// A new service.
+    AddServiceForm as "AddService" {
+        /// The name that clients use to call the service.
+        service: String,
+        /// How many instances it has. Defaults to one for each entry of `servers`, or else to 1.
+        instances: Option<InstanceCount>,
+        /// The servers of its first instances. The cluster chooses the others.
+        #[serde(default)]
+        servers: Vec<ServerName>,
+    }
+}
+
+with_options! {
+    /// New options for a service. The others stay as they are.
+    SetServiceForm as "SetService" {
+        /// The name of the service.
+        service: String,
+    }
+}
+
+/// A new number of instances.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "SetInstances"))]
+pub(crate) struct SetInstancesForm {
+    /// The name of the service.
+    service: String,
+    /// The new number.
+    instances: InstanceCount,
+    /// The server that gains an instance, or that loses the one it has. By default the cluster chooses.
+    server: Option<ServerName>,
+}
+
+/// A steady stream of calls.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Traffic"))]
+pub(crate) struct TrafficForm {
+    /// The name of the service.
+    service: String,
+    /// The calls per second. With 0 the stream stops.
+    rate: CallRate,
+}
+
+/// An entry of `[[services]]`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct DeclaredService {
+    pub name: String,
+    pub commands: Vec<Command>,
+}
+
+fn ids(servers: &[ServerName]) -> Vec<ServerId> {
+    servers.iter().map(|server| server.0).collect()
+}
+
+impl ServiceForm {
+    /// The service, if it stays on the servers that are listed. Such a one exists from the beginning.
+    pub fn settings(&self) -> Option<ServiceSettings> {
+        let servers = ids(self.servers.as_ref().filter(|_| self.instances.is_none())?);
+        Some(ServiceSettings { name: self.name.clone(), protocol: self.mode.unwrap_or_default().0, servers })
+    }
+
+    /// The commands for all that its settings don't say.
+    pub fn commands(&self) -> Vec<Command> {
+        let service = || self.name.clone();
+        let mut options = self.options();
+        let setup = if self.settings().is_some() {
+            options.retain(|option| !matches!(option, ServiceOption::Mode(_)));
+            (!options.is_empty()).then(|| Command::SetService { service: service(), options })
+        } else {
+            let instances = self.instances.map_or(1, |count| count.0);
+            let servers = ids(self.servers.as_deref().unwrap_or_default());
+            Some(Command::AddService { service: service(), instances, servers, options })
+        };
+        let traffic = self.traffic.map(|rate| Command::SetTraffic { service: service(), calls_per_second: rate.0 });
+        setup.into_iter().chain(traffic).collect()
+    }
+}
+
+impl AddServiceForm {
+    pub fn command(&self) -> Command {
+        let named = u8::try_from(self.servers.len().max(1)).unwrap_or(u8::MAX);
+        Command::AddService {
+            service: self.service.clone(),
+            instances: self.instances.map_or(named, |count| count.0),
+            servers: ids(&self.servers),
+            options: self.options(),
+        }
+    }
+}
+
+impl SetServiceForm {
+    pub fn command(&self) -> Command {
+        Command::SetService { service: self.service.clone(), options: self.options() }
+    }
+}
+
+impl SetInstancesForm {
+    pub fn command(&self) -> Command {
+        let server = self.server.map(|server| server.0);
+        Command::SetInstances { service: self.service.clone(), instances: self.instances.0, server }
+    }
+}
+
+impl TrafficForm {
+    pub fn command(&self) -> Command {
+        Command::SetTraffic { service: self.service.clone(), calls_per_second: self.rate.0 }
+    }
+}
+
+/// Calls per second, or `None` for no limit.
+#[derive(Clone, Copy, Debug)]
+struct CapacityForm(Option<u32>);
+
+impl<'de> Deserialize<'de> for CapacityForm {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct Capacity;
+
+        impl Visitor<'_> for Capacity {
+            type Value = CapacityForm;
+
+            fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+                write!(formatter, "\"{UNLIMITED}\" or a whole number from 1 to {CALLS_PER_SECOND_LIMIT}")
+            }
+
+            fn visit_str<E: Error>(self, text: &str) -> Result<CapacityForm, E> {
+                let unlimited = (text == UNLIMITED).then_some(CapacityForm(None));
+                unlimited.ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
+            }
+
+            fn visit_i64<E: Error>(self, number: i64) -> Result<CapacityForm, E> {
+                let rate = u32::try_from(number).ok().filter(|rate| (1..=CALLS_PER_SECOND_LIMIT).contains(rate));
+                let capacity = rate.map(|rate| CapacityForm(Some(rate)));
+                capacity.ok_or_else(|| E::invalid_value(Unexpected::Signed(number), &self))
+            }
+        }
+
+        deserializer.deserialize_any(Capacity)
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for CapacityForm {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "ServiceCapacity".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        schemars::json_schema!({
+            "anyOf": [{ "type": "integer", "minimum": 1, "maximum": CALLS_PER_SECOND_LIMIT }, { "const": UNLIMITED }],
+        })
+    }
+}

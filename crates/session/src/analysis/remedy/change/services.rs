@@ -1,0 +1,83 @@
+//! The changes that help a service: more instances, shared load, and reads from the primary.
+
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::replication::ProtocolKind;
+use replicarium_engine::world::{Command, ServiceDescription, ServiceOption};
+use replicarium_scenario::{Override, Scenario};
+
+use super::RemedyChange;
+
+/// How many more instances are tried, beyond those that the traffic needs.
+const SPARE_INSTANCES: usize = 2;
+
+/// One instance more than there are servers is tried together with a server.
+pub(crate) fn candidates(service: &ServiceDescription, servers: usize) -> Vec<RemedyChange> {
+    let now = service.wanted.map_or(service.servers.len(), usize::from);
+    let needed = service.capacity.map_or(0, |capacity| service.calls_per_second.div_ceil(capacity)) as usize;
+    let counts = (now + 1).max(needed)..=(now.max(needed) + SPARE_INSTANCES).min(servers + 1);
+    let more = counts.filter_map(|count| Some(RemedyChange::Instances { instances: u8::try_from(count).ok()? }));
+    (!service.shares_load).then_some(RemedyChange::ShareLoad).into_iter().chain(more).collect()
+}
+
+/// Changes a scenario's declaration of a service. Reads go to the primary in all of them.
+pub(crate) fn apply(change: RemedyChange, scenario: &mut Scenario, service: Option<&str>) {
+    for (number, name) in (1..).zip(scenario.declared_services()) {
+        let is_subject = Some(name.as_str()) == service;
+        let listed = &mut scenario.settings.services;
+        let (key, value) = match change {
+            RemedyChange::Instances { instances } if is_subject => {
+                listed.retain(|other| other.name != name);
+                ("instances", instances.to_string())
+            }
+            RemedyChange::ShareLoad if is_subject => {
+                if let Some(settings) = listed.iter_mut().find(|other| other.name == name) {
+                    settings.protocol = ProtocolKind::service_mode(true);
+                }
+                ("mode", "active-active".to_owned())
+            }
+            RemedyChange::ReadFromPrimary if declared_to_read_replicas(scenario).contains(&name) => {
+                ("read_from", "primary".to_owned())
+            }
+            _ => continue,
+        };
+        scenario.overrides.push(Override { key: format!("services[{number}].{key}"), value });
+    }
+}
+
+pub(super) fn declared_to_read_replicas(scenario: &Scenario) -> Vec<String> {
+    let is_changed = |command: &&Command| from_primary((*command).clone()) != **command;
+    scenario.service_commands().iter().filter(is_changed).filter_map(Command::service).map(str::to_owned).collect()
+}
+
+pub(super) fn from_primary(mut command: Command) -> Command {
+    if let Command::AddService { options, .. } | Command::SetService { options, .. } = &mut command {
+        for option in options {
+            if let ServiceOption::ReadFrom(target) = option {
+                *target = ReadTarget::Primary;
+            }
+        }
+    }
+    command
+}
+
+/// The equivalent of a command about the service in the changed run.
+pub(crate) fn translate(change: RemedyChange, mut command: Command) -> Command {
+    match (change, &mut command) {
+        (RemedyChange::Instances { instances: least }, Command::AddService { instances, .. }) => {
+            *instances = least.max(*instances);
+        }
+        // The server that was to gain an instance may have one by now, and would lose it.
+        (RemedyChange::Instances { instances: least }, Command::SetInstances { instances, server, .. })
+            if *instances <= least =>
+        {
+            *instances = least;
+            *server = None;
+        }
+        (RemedyChange::ShareLoad, Command::AddService { options, .. } | Command::SetService { options, .. }) => {
+            options.retain(|option| !matches!(option, ServiceOption::Mode(_)));
+            options.insert(0, ServiceOption::active_active());
+        }
+        _ => {}
+    }
+    command
+}

@@ -1,0 +1,180 @@
+//! What *why*, the audit and the search say about a service that a scenario declares.
+
+use std::sync::Arc;
+
+use replicarium::ServiceVerdict;
+use replicarium::session::{
+    Audit, AuditFindings, AuditSettings, Harm, Remedies, Scenario, Search, SearchGoal, SearchSettings, Session, Trouble,
+};
+
+const FILE: &str = r#"files = [{ name = "a", text = "one" }]"#;
+const LONE_FILE: &str = r#"files = [{ name = "a", text = "one", copies = "one server S3" }]"#;
+
+fn scenario(lines: &[&str]) -> Scenario {
+    Scenario::parse("test.toml", &format!("version = 2\nuntil = '2 s'\n{}", lines.join("\n")))
+        .unwrap_or_else(|error| panic!("{error}"))
+}
+
+fn run(scenario: Scenario) -> Session {
+    let scenario = Arc::new(scenario);
+    let mut session = Session::new(&scenario, scenario.seed);
+    session.advance(session.start() + scenario.until);
+    session
+}
+
+fn audit(lines: &[&str]) -> AuditFindings {
+    let mut audit = Audit::new(&run(scenario(lines)), AuditSettings { pairs: false, ..AuditSettings::default() });
+    while audit.step().is_some() {}
+    audit.finish()
+}
+
+#[test]
+fn why_explains_each_trouble_and_its_remedy_works() {
+    let kill = |time: &str, server: &str| format!("at = [{{ time = '{time}', kill = '{server}' }}]");
+    let cases: [(&[&str], _, _, _); 6] = [
+        (
+            &[
+                "policy.failover = 'manual'",
+                "services = [{ name = 'web', servers = ['S1', 'S2'] }]",
+                &kill("1 s", "S1"),
+            ],
+            Trouble::Unavailable,
+            "Promote S2",
+            "policy.failover=automatic",
+        ),
+        (
+            &["services = [{ name = 'web', instances = 1 }]", &kill("1.5 s", "S1")],
+            Trouble::Unavailable,
+            "its only instance is down",
+            "services[1].instances=2",
+        ),
+        (
+            &["services = [{ name = 'web', instances = 2, capacity = 20, traffic = 30 }]"],
+            Trouble::Overloaded,
+            "can serve 20",
+            "services[1].mode=active-active",
+        ),
+        (
+            &["services = [{ name = 'web', instances = 2, mode = 'active-active', capacity = 20, traffic = 50 }]"],
+            Trouble::Overloaded,
+            "can serve 40",
+            "services[1].instances=3",
+        ),
+        (
+            &[LONE_FILE, "services = [{ name = 'web', instances = 2, reads = 'a' }]", &kill("1 s", "S3")],
+            Trouble::Unavailable,
+            "its file a is lost",
+            "files[1].copies=2",
+        ),
+        (
+            &["services = [{ name = 'web', instances = 1, traffic = 10 }]", &kill("0 s", "S1")],
+            Trouble::Failed,
+            "The call to web failed",
+            "services[1].instances=2",
+        ),
+    ];
+    for (lines, trouble, cause, setting) in cases {
+        let session = run(scenario(lines));
+        let why = session.why("web").unwrap();
+        assert!(why.trouble == trouble && why.summary.contains(cause), "{lines:?}: {why:?}");
+        let mut search = Remedies::new(&session, "web").unwrap();
+        while search.step().is_some() {}
+        let found = search.finish();
+        let settings = found.remedy.map(|remedy| remedy.settings).unwrap_or_default();
+        assert_eq!(
+            settings.iter().map(ToString::to_string).collect::<Vec<_>>(),
+            [setting],
+            "{lines:?}: {}",
+            found.sentence
+        );
+        let mut changed = run(scenario(lines).set(&settings[0].key, &settings[0].value).unwrap());
+        changed.advance(changed.now() + replicarium::sim::Span::from_millis(400));
+        assert!(changed.service_row("web").unwrap().verdict <= ServiceVerdict::AtRisk, "{lines:?}");
+    }
+}
+
+#[test]
+fn why_says_where_a_slow_call_waited() {
+    let kill = "at = [{ time = '1 s', kill = 'S1' }]";
+    let cases: [(&[&str], _); 3] = [
+        (
+            &["services = [{ name = 'web', instances = 2, traffic = 10 }]", kill],
+            "to reach an instance that took it, the one on S2",
+        ),
+        (
+            &[FILE, "services = [{ name = 'web', servers = ['S2'], reads = 'a', traffic = 10 }]", kill],
+            "The instance on S2 waited",
+        ),
+        (
+            &[
+                "services = [{ name = 'web', capacity = 20, traffic = 30 }]",
+                "at = [{ time = '600 ms', traffic = { service = 'web', rate = 0 } }]",
+            ],
+            "in the queue of the instance on S1",
+        ),
+    ];
+    for (lines, wait) in cases {
+        let why = run(scenario(lines)).why("web").unwrap();
+        assert!(why.trouble == Trouble::Slow && why.summary.contains(wait), "{lines:?}: {why:?}");
+    }
+}
+
+#[test]
+fn the_audit_covers_a_service_with_its_file_and_reports_capacity_separately() {
+    let kills = |findings: &AuditFindings, harm| {
+        let faults: Vec<String> = findings.single_points(harm).map(|finding| finding.sentence.clone()).collect();
+        ["S1", "S2", "S3"]
+            .into_iter()
+            .filter(|name| faults.iter().any(|fault| fault.starts_with(&format!("Crashing {name}"))))
+            .collect::<Vec<_>>()
+    };
+    let lone = audit(&[FILE, "services = [{ name = 'web', instances = 1, reads = 'a' }]"]);
+    assert_eq!(kills(&lone, Harm::StopsService), ["S1"], "{lone:?}");
+    let one_copy = audit(&[LONE_FILE, "services = [{ name = 'web', instances = 2, reads = 'a' }]"]);
+    assert_eq!(kills(&one_copy, Harm::StopsService), ["S3"], "{one_copy:?}");
+    let tight =
+        audit(&["services = [{ name = 'web', instances = 2, mode = 'active-active', capacity = 20, traffic = 30 }]"]);
+    assert_eq!((kills(&tight, Harm::StopsService), kills(&tight, Harm::OverloadsService)), (vec![], vec!["S1", "S2"]));
+    assert!(tight.notes.iter().any(|note| note.contains("router")), "{:?}", tight.notes);
+}
+
+#[test]
+fn the_search_takes_a_service_down_through_its_file() {
+    let session = run(scenario(&[LONE_FILE, "services = [{ name = 'web', instances = 2, reads = 'a', traffic = 5 }]"]));
+    let mut settings = SearchSettings::default();
+    (settings.file, settings.goals, settings.lost_disks) = (Some("web".to_owned()), vec![SearchGoal::Outage], 1);
+    let mut search = Search::new(&session, settings).unwrap();
+    while search.go_on(|| true).is_some() {}
+    assert!(search.finish().unwrap().counterexample.is_some());
+}
+
+#[test]
+fn a_scenario_names_the_field_of_a_wrong_service() {
+    for (text, field) in [
+        ("services = [{ name = 'web', reads = 'b' }]", "services[1].reads"),
+        ("services = [{ name = 'web', instances = 4 }]", "services[1].instances"),
+        ("services = [{ name = 'web', instances = 0 }]", "services[1].instances"),
+        ("services = [{ name = 'a' }]", "services[1].name"),
+        ("services = [{ name = 'web', instances = 2, servers = ['S9'] }]", "services[1].servers"),
+        ("services = [{ name = 'web', capacity = 0 }]", "services[1].capacity"),
+        ("at = [{ time = '0 s', traffic = { service = 'web', rate = 1 } }]", "at[1].traffic.service"),
+        ("at = [{ time = '0 s', add_service = { service = 'web', reads = 'b' } }]", "at[1].add_service.reads"),
+    ] {
+        let error = Scenario::parse("test.toml", &format!("version = 2\n{FILE}\n{text}")).unwrap_err();
+        assert_eq!(error.field, field, "{error}");
+    }
+}
+
+#[test]
+fn each_command_is_written_as_it_is_read() {
+    use replicarium::session::{command_from_text, command_text};
+    for text in [
+        r#"add_service = { service = "web", instances = 2, servers = ["S2"], mode = "active-active", reads = "a", read_from = "nearest", capacity = 5, queue = 0 }"#,
+        r#"set_service = { service = "web", reads = "", capacity = "unlimited" }"#,
+        r#"set_instances = { service = "web", instances = 1, server = "S2" }"#,
+        r#"traffic = { service = "web", rate = 0 }"#,
+        r#"remove_service = "web""#,
+    ] {
+        assert_eq!(command_text(&command_from_text(text, 0).unwrap()).as_deref(), Some(text));
+    }
+}
