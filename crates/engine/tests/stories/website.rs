@@ -22,9 +22,10 @@ pub enum Instance {
     Active,
 }
 
+/// The active instance starts away from the file's primary, so that its reads cross a link.
 pub fn add(file: &str) -> Command {
     let options = vec![ServiceOption::Reads(Some(file.to_owned()))];
-    Command::AddService { service: NAME.to_owned(), instances: 2, servers: Vec::new(), options }
+    Command::AddService { service: NAME.to_owned(), instances: 2, servers: vec![ServerId(3)], options }
 }
 
 pub fn describe(story: &Story) -> Option<ServiceDescription> {
