@@ -76,6 +76,19 @@ fn any_server(draw: &mut Draw) -> Marks {
     ]
 }
 
+fn website(draw: &mut Draw) -> Marks {
+    let servers = draw.set("cluster.servers", &[1, 2, 3, 3, 4, 5]);
+    let instances = draw.set("services[1].instances", &[1, 2, 3, 3, 4]);
+    let shares_load = draw.set("services[1].mode", &["active-standby", "active-active"]) == "active-active";
+    let is_kept = draw.set("files[1].copies", &["1", "2", "3", "every server"]) != "1" && servers > 1;
+    vec![
+        ("data", Some(is_kept)),
+        ("up", Some(is_kept && instances > 1)),
+        ("capacity", Some(is_kept && shares_load && instances > 2)),
+        ("fewest", Some(servers <= 3)),
+    ]
+}
+
 fn any_zone(draw: &mut Draw) -> Marks {
     let (zones, sizes) = draw.zones(5, &['A', 'B', 'C']);
     let acks = draw.acks(&["none", "1", "2", "2", "3", "4", "all"]);
@@ -227,6 +240,7 @@ fn likes(draw: &mut Draw) -> Marks {
 fn statement(id: &str) -> fn(&mut Draw) -> Marks {
     match id {
         "survive-any-server" => any_server,
+        "keep-the-website-up" => website,
         "survive-any-zone" => any_zone,
         "within-a-budget" => budget,
         "through-the-storm" => storm,

@@ -37,6 +37,7 @@ pub const BUILT_IN: &[(&str, &str)] = &texts![
     "choose-a-protocol",
     "database-settings",
     "survive-any-server",
+    "keep-the-website-up",
     "survive-any-zone",
     "within-a-budget",
     "through-the-storm",

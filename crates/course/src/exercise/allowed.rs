@@ -123,5 +123,12 @@ pub fn name_of(command: &Command) -> String {
 /// Whether a command only tests a design, and doesn't change it.
 #[must_use]
 pub fn is_test(command: &Command) -> bool {
-    !matches!(command, Command::AddServer { .. } | Command::RemoveServer { .. } | Command::SetPolicy { .. })
+    !matches!(
+        command,
+        Command::AddServer { .. }
+            | Command::RemoveServer { .. }
+            | Command::SetPolicy { .. }
+            | Command::SetInstances { .. }
+            | Command::SetService { .. }
+    )
 }

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use crate::act::{Act, PolicyAct};
 use crate::course::opened::Opened;
+use crate::course::sizing;
 use crate::policy::rows;
 
 /// The allowed commands and settings, and their limits.
@@ -13,6 +14,9 @@ pub(super) fn draw(opened: &Opened, act: &Callback<Act>) -> Html {
     let exercise = &opened.exercise;
     let commands: Vec<String> = exercise.allowed.commands.iter().map(|name| name.replace('_', " ")).collect();
     let settings = settings(exercise);
+    let sizes = sizing::settings(&exercise.scenario).into_iter();
+    let sizes: Vec<String> =
+        sizes.filter(|setting| exercise.allowed.allows_setting(&setting.key)).map(|setting| setting.label).collect();
     let limits = limits(exercise);
     html! {
         <p key="allowed" class="quiet-note allowance" data-testid="allowance">
@@ -26,6 +30,9 @@ pub(super) fn draw(opened: &Opened, act: &Callback<Act>) -> Html {
                     html! { <span key={index}>if index > 0 { { ", " } }<button type="button" class="link" {onclick}>{ label }</button></span> }
                 }) }
                 { ". " }
+            }
+            if !sizes.is_empty() {
+                { format!("Change these in the simple view: {}. ", sizes.join(", ")) }
             }
             if !limits.is_empty() {
                 { format!("At most {}. ", limits.join(", ")) }
@@ -53,7 +60,9 @@ fn settings(exercise: &Exercise) -> Vec<(String, String)> {
         };
         Some((first.key.clone(), label))
     };
-    exercise.allowed.settings.iter().map(|key| named(key).unwrap_or_else(|| (key.clone(), key.clone()))).collect()
+    let sizes = sizing::settings(scenario);
+    let keys = exercise.allowed.settings.iter().filter(|key| sizes.iter().all(|size| size.key != **key));
+    keys.map(|key| named(key).unwrap_or_else(|| (key.clone(), key.clone()))).collect()
 }
 
 fn limits(exercise: &Exercise) -> Vec<String> {

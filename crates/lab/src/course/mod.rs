@@ -18,6 +18,7 @@ pub(crate) mod opened;
 mod platform;
 pub(crate) mod progress_store;
 mod rounding;
+mod sizing;
 pub(crate) mod slider;
 pub(crate) mod source;
 mod status;

@@ -6,6 +6,7 @@ use replicarium_course::Exercise;
 use replicarium_engine::sim::ZoneId;
 use replicarium_scenario::Scenario;
 
+use crate::course::sizing;
 use crate::labels;
 use crate::policy::fit::fit;
 use crate::policy::rows::{self, Setting};
@@ -26,6 +27,7 @@ pub(super) struct Design {
 
 pub(super) fn settings(exercise: &Exercise, scenario: &Scenario) -> Vec<Setting> {
     let all = rows::sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings);
+    let all = all.chain(sizing::settings(scenario));
     let mut own: Vec<Setting> = all.filter(|setting| exercise.allowed.allows_setting(&setting.key)).collect();
     // In the author's order. Another protocol is rarely the answer, unless the author names that setting.
     own.sort_by_key(|setting| {

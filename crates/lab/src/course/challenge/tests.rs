@@ -151,6 +151,27 @@ fn after_settling_the_caption_says_what_became_of_the_action() {
 }
 
 #[test]
+fn the_website_is_solved_with_the_panels_controls() {
+    let exercise = challenge("keep-the-website-up");
+    let mut design = super::design::Design::new(&exercise, &exercise.scenario);
+    assert!(design.only_in_lab(&exercise).is_empty());
+    let changes = [
+        ("services[1].instances", "3"),
+        ("cluster.servers", "3"),
+        ("services[1].mode", "active-active"),
+        ("files[1].copies", "2"),
+    ];
+    let runs = changes.map(|(key, value)| design.change(&exercise, key.to_owned(), value.to_owned()));
+    // Three instances can't run until there are three servers.
+    assert_eq!(runs, [false, true, true, true]);
+    for (key, value) in changes {
+        assert!(design.settings.iter().any(|setting| setting.key == key && setting.now == value), "{key}");
+    }
+    let submission = Submission { overrides: design.scenario.overrides.clone(), ..Submission::new(&exercise) };
+    assert!(submit(&exercise, &submission).0.passed);
+}
+
+#[test]
 fn a_design_that_passes_is_compared_with_the_authors() {
     let exercise = challenge("eight-nines");
     let differences = |index: usize| {
