@@ -124,7 +124,7 @@ impl ElementKind {
         }
     }
 
-    /// A link to the course, to a glossary term or to an HTTPS address. Any other link becomes plain text.
+    /// A link to the course, a glossary term, a page of the site or an HTTPS address. Any other becomes plain text.
     fn of_link(target: &str) -> Self {
         if let Some(word) = target.strip_prefix("term:") {
             let word = word.replace('-', " ");
@@ -137,6 +137,9 @@ impl ElementKind {
         {
             // A learning platform serves no index for a folder.
             Self::ExternalLink(format!("nines/index.html{inputs}"))
+        } else if target == "#/website" {
+            // It opens in a new tab, so the lesson stays open, also in a learning platform's frame.
+            Self::ExternalLink(format!("index.html{target}"))
         } else if target.starts_with("https://") {
             Self::ExternalLink(target.to_owned())
         } else {

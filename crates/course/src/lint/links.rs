@@ -19,6 +19,7 @@ pub(crate) fn check(exercise: &Exercise, is_known: &dyn Fn(&str) -> bool, findin
             let is_good = match (target.strip_prefix("#/course/"), target.strip_prefix("term:")) {
                 (Some(id), _) => is_known(id),
                 (None, Some(term)) => glossary::meaning(&term.replace('-', " ")).is_some(),
+                (None, None) if target == "#/website" => true,
                 (None, None) => target.split('#').next() == Some("nines/") || target.starts_with("https://"),
             };
             if is_picture {
