@@ -167,7 +167,10 @@ fn why_needs_no_name_if_only_one_file_has_a_problem() {
 #[test]
 fn why_rejects_an_unknown_file() {
     let ended = replicarium(&["why", "three-copies", "other.txt"]);
-    assert_eq!(ended.refusal(), "no file named \"other.txt\" was ever written, so there is nothing to explain");
+    assert_eq!(
+        ended.refusal(),
+        "no file named \"other.txt\" was ever written, and no service has that name, so there is nothing to explain"
+    );
     let ended = replicarium(&["why", "three-copies", "note.txt"]);
     assert!(ended.refusal().ends_with("nothing to explain; did you mean \"notes.txt\"?"), "{}", ended.err);
     let ended = replicarium(&["why", "three-copies", ""]);

@@ -92,11 +92,15 @@ pub fn counted(number: u64, noun: &str) -> String {
 /// Joins items as in a sentence: "S1, S2 and S3".
 #[must_use]
 pub fn listed<T: std::fmt::Display>(items: &[T]) -> String {
+    listed_with(items, " and ")
+}
+
+pub(crate) fn listed_with<T: std::fmt::Display>(items: &[T], conjunction: &str) -> String {
     let mut text = String::new();
     for (place, item) in items.iter().enumerate() {
         let before = match place {
             0 => "",
-            last if last + 1 == items.len() => " and ",
+            last if last + 1 == items.len() => conjunction,
             _ => ", ",
         };
         let _ = write!(text, "{before}{item}");

@@ -74,7 +74,7 @@ pub const fn refusal(refusal: Refusal) -> &'static str {
         Refusal::TooFewInSync => "too few servers are in sync, so the request had no effect",
         Refusal::Restoring => "a restore is running, so the request had no effect",
         Refusal::NotANumber => "the file is not a whole number, so the increment had no effect",
-        Refusal::Overloaded => "the instance's queue is full, so it refused the call",
+        Refusal::Overloaded => "the instance has too much work, so it refused the call",
         Refusal::FileUnavailable => "the service could not read its file",
         Refusal::InstanceStopped => "the service's instance stopped",
         Refusal::DiskFull => "the server's disk is full, so the request had no effect",

@@ -178,3 +178,19 @@ fn each_command_is_written_as_it_is_read() {
         assert_eq!(command_text(&command_from_text(text, 0).unwrap()).as_deref(), Some(text));
     }
 }
+
+#[test]
+fn an_instance_that_answers_no_call_adds_no_capacity() {
+    let service = "services = [{ name = 'web', instances = 2, mode = 'active-active', reads = 'a', capacity = 100, traffic = 150 }]";
+    let session = run(scenario(&[FILE, service, "at = [{ time = '1 s', cut = ['S1', 'S2'] }]"]));
+    let row = session.service_row("web").expect("a service");
+    assert_eq!(row.verdict, ServiceVerdict::Overloaded, "{}", row.reason);
+    assert!(row.reason.contains("besides S2, where calls get no answer"), "{}", row.reason);
+}
+
+#[test]
+fn the_advice_for_an_overload_names_the_instances_that_it_needs() {
+    let service = "services = [{ name = 'web', instances = 1, mode = 'active-active', capacity = 10, traffic = 25 }]";
+    let row = run(scenario(&[service])).service_row("web").expect("a service");
+    assert!(row.reason.ends_with("It needs 3 active instances. Raise the instances to 3."), "{}", row.reason);
+}

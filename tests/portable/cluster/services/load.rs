@@ -166,10 +166,10 @@ fn each_call_waits_as_long_as_a_model_of_the_queue_says() -> Outcome {
     for event in cluster.session().events().skip(earlier) {
         match event.kind {
             EventKind::OperationStarted { operation, kind: OperationKind::Call, .. } => {
-                starts.extend([(operation, event.at)])
+                starts.extend([(operation, event.at)]);
             }
             EventKind::OperationServed { operation, .. } => {
-                waits.extend([(operation, event.at.since(starts[&operation]))])
+                waits.extend([(operation, event.at.since(starts[&operation]))]);
             }
             _ => {}
         }

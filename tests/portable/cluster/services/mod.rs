@@ -149,7 +149,7 @@ fn a_refused_command_names_its_cure_and_changes_nothing() -> Outcome {
         (cluster.add_service("a", &reader(1)), "choose another name"),
         (cluster.add_service("shop", &reader(4)), "add a server"),
         (cluster.add_service("shop", &reader(1).reads("b")), "write it first"),
-        (cluster.add_service("shop", &reader(1).servers(["S1", "S2"])), "name fewer"),
+        (cluster.add_service("shop", &reader(1).servers(["S1", "S2"])), "no more servers than"),
         (cluster.add_service("shop", &reader(1).mode("both")), "active-active"),
         (cluster.change_service("web", &ServiceOptions::new().capacity(5).reads("b")), "write it first"),
         (cluster.change_service("web", &reader(3)), "set its instances"),

@@ -5,7 +5,7 @@ use crate::check::{Claim, Statement};
 use crate::client::{Outcome, Refusal};
 use crate::replication::counted;
 use crate::say;
-use crate::sim::{FileId, GroupId, OperationId};
+use crate::sim::{FileId, GroupId, OperationId, ServerId};
 use crate::text::listed;
 use crate::world::requests::operations::Operation;
 
@@ -19,7 +19,13 @@ impl Assessor<'_> {
         if !active.is_empty() {
             return Some(say!["no client ", ("can", "could"), " reach ", Statement::quote(listed(&active))]);
         }
-        let is_starting = || say!["no instance ", ("has", "had"), " learned its role from the coordinator yet"];
+        let is_starting = || {
+            if self.cluster.has_coordinator_majority() {
+                say!["no instance ", ("has", "had"), " learned its role from the coordinator yet"]
+            } else {
+                say!["no coordinator ", ("is", "was"), " there to give an instance its role"]
+            }
+        };
         let awaits_failover = || if self.cluster.shares_load(group) { None } else { self.missing_leader(group) };
         Some(self.stopped_instances(group).or_else(awaits_failover).unwrap_or_else(is_starting))
     }
@@ -39,11 +45,11 @@ impl Assessor<'_> {
         })
     }
 
-    /// Why the active instances can't keep up with a service's traffic.
-    pub fn overload(&self, service: FileId) -> Option<Statement> {
+    /// Why the active instances can't keep up with a service's traffic, if those on the `silent` servers answer no call.
+    pub fn overload(&self, service: FileId, silent: &[ServerId]) -> Option<Statement> {
         let state = self.cluster.services.all.get(&service)?;
         let mut active = self.cluster.active_instances(state.group);
-        active.retain(|server| self.cluster.has_client(*server));
+        active.retain(|server| !silent.contains(server));
         let capacity = u64::from(state.capacity?) * active.len() as u64;
         let traffic = u64::from(state.calls_per_second);
         let instances = match active.len() {
@@ -51,7 +57,13 @@ impl Assessor<'_> {
             1 => "its one active instance".to_owned(),
             count => format!("its {count} active instances"),
         };
-        let words = format!("it gets {} per second, and {instances} can serve {capacity}", counted(traffic, "call"));
+        let besides = if silent.is_empty() {
+            String::new()
+        } else {
+            format!(" besides {}, where calls get no answer,", listed(silent))
+        };
+        let words =
+            format!("it gets {} per second, and {instances}{besides} can serve {capacity}", counted(traffic, "call"));
         (traffic > capacity).then(|| Statement::quote(words))
     }
 
@@ -63,7 +75,7 @@ impl Assessor<'_> {
         let failed_read = || self.failed_read(trail?.read?);
         match outcome {
             Outcome::Refused(Refusal::Overloaded) => {
-                Some(say!["the queue of the instance on ", answered_by, (" is", " was"), " full"])
+                Some(say!["the instance on ", answered_by, (" has", " had"), " too much work to answer in time"])
             }
             Outcome::Refused(Refusal::FileUnavailable) => failed_read().or_else(|| {
                 let file = self.cluster.services.all.get(&call.file).and_then(|service| service.reads);

@@ -218,7 +218,7 @@ pub enum CommandError {
         "{instances} instances need {instances} servers, and the cluster has {servers}; add a server, or ask for fewer"
     )]
     TooManyInstances { instances: usize, servers: usize },
-    #[error("a service's servers must all differ, and be no more than its instances; name fewer")]
+    #[error("name each server once, and no more servers than the service has instances")]
     BadInstanceServers,
     #[error("{server} already runs an instance of {service}; name another server")]
     HasInstance { server: ServerId, service: String },

@@ -208,7 +208,7 @@ impl fmt::Display for Intervention {
             Self::Restart(server) | Self::RestartKilled(server) => write!(formatter, "Restart {server}"),
             Self::RestartEither(one, other) => write!(formatter, "Restart {one} or {other}"),
             Self::RaiseInstances(count) => write!(formatter, "Raise the instances to {count}"),
-            Self::ShareLoad => write!(formatter, "Share the load"),
+            Self::ShareLoad => write!(formatter, "Share the load, with the mode active-active"),
             Self::RepairDisk(server) => write!(formatter, "Repair the disk of {server}"),
             Self::AddServer => write!(formatter, "Add a server"),
             Self::DropCopy(server, _) => write!(formatter, "Drop the copy on {server}"),

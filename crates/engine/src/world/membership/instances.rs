@@ -150,10 +150,25 @@ impl Planner<'_> {
     /// What gives a service more active capacity. None if a replacement is under way.
     pub fn capacity_advice(&self, service: FileId) -> Option<Advice> {
         let group = self.assessor.group_of(service);
-        let running =
-            self.cluster.instance_servers(group).into_iter().filter(|server| self.cluster.servers.is_up(*server));
-        let has_standby = !self.cluster.shares_load(group) && running.count() > 1;
-        let intervention = if has_standby { Intervention::ShareLoad } else { self.more_instances(service)? };
+        let cluster = self.cluster;
+        let state = cluster.services.all.get(&service)?;
+        let needed = state.calls_per_second.div_ceil(state.capacity?) as usize;
+        let mut running = cluster.instance_servers(group);
+        running.retain(|server| cluster.servers.is_up(*server));
+        let is_starting = running.len() > cluster.active_instances(group).len();
+        let intervention = match self.missing_coordinator(group) {
+            Some(node) => Intervention::RestartCoordinator(node),
+            None if !cluster.shares_load(group) => Intervention::ShareLoad,
+            None if running.len() >= needed && is_starting => return None,
+            None if running.len() >= needed => Intervention::RestoreLinks,
+            None => match self.more_instances(service)? {
+                Intervention::RaiseInstances(_) => {
+                    let hosts = self.staying_servers().filter(|server| cluster.servers.is_up(*server)).count();
+                    Intervention::RaiseInstances(u8::try_from(needed.min(hosts)).ok()?)
+                }
+                other => other,
+            },
+        };
         Some(self.advice_on(service, Blocker::Overloaded, intervention))
     }
 

@@ -3,9 +3,12 @@
 //! Whether a call gets its file depends on every link and protocol on its way. So a verdict comes from real calls and
 //! kills in a copy of the world, and never from counting.
 
+use std::collections::BTreeSet;
+
 use crate::client::{Outcome, Refusal};
+use crate::replication::Copy;
 use crate::sim::{FileId, MessageId, OperationId, ServerId, Span};
-use crate::text::listed;
+use crate::text::{listed, listed_with};
 use crate::world::command::Command;
 use crate::world::engine::World;
 use crate::world::ledger::services::{ROUTER_ASSUMPTION, ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint};
@@ -75,14 +78,6 @@ impl World {
     pub fn service_outage(&self, name: &str) -> Option<String> {
         let (_, group) = self.cluster.find_service(name).ok()?;
         Some(self.assessor().service_outage(group)?.to_string())
-    }
-
-    /// Why a service can't keep up with its traffic, as a clause.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn overload(&self, name: &str) -> Option<String> {
-        let (service, _) = self.cluster.find_service(name).ok()?;
-        Some(self.assessor().overload(service)?.to_string())
     }
 
     /// A killed server whose instance of a service is going to start on a free one.
@@ -156,7 +151,9 @@ impl World {
         let ServiceTrouble { verdict, cause, .. } = trouble;
         let advice = self.advice_for(service, trouble);
         let next = match (&advice, self.awaited_replacement(service.id)) {
-            (Some(advice), _) if *verdict == ServiceVerdict::Overloaded => format!(" {}.", advice.intervention),
+            (Some(advice), _) if *verdict == ServiceVerdict::Overloaded => {
+                format!("{} {}.", needed_instances(service), advice.intervention)
+            }
             (Some(advice), _) => format!(" {advice}"),
             _ if trouble.lacks_file => self.remedy_for_file(service),
             (None, _) if self.is_failing_over(service) => " It waits for the failover.".to_owned(),
@@ -195,8 +192,9 @@ impl World {
         if fatal.is_empty() {
             let servers =
                 if is_complete { "any one server".to_owned() } else { format!("any one of {}", listed(&tried)) };
-            sentences.push(format!("It still answers after the kill of {servers}."));
+            sentences.push(format!("It answers again after the kill of {servers}, once that is noticed."));
         }
+        sentences.extend(self.recent_failures(service));
         sentences.extend(fatal);
         sentences.extend(advice.iter().map(|advice| format!("{}.", advice.instruction())));
         sentences.extend(consequences(&single_points, ServiceVerdict::Overloaded));
@@ -204,6 +202,14 @@ impl World {
             sentences.push(format!("{ROUTER_ASSUMPTION} A failure of the coordinator was not tried."));
         }
         ServiceRow { name: name.clone(), verdict, reason: sentences.join(" "), advice, single_points }
+    }
+
+    /// A verdict is about the present, so it must not hide that the traffic's latest calls failed.
+    fn recent_failures(&self, service: &ServiceDescription) -> Option<String> {
+        let outcomes: Vec<Outcome> =
+            self.traffic(service.id).into_iter().filter_map(|call| Some(call.ended?.1)).collect();
+        let failed = outcomes.iter().filter(|outcome| **outcome != Outcome::Served).count();
+        (failed > 0).then(|| format!("Of its latest {} calls, {failed} failed.", outcomes.len()))
     }
 
     fn trial(&self) -> Self {
@@ -230,23 +236,35 @@ impl World {
         if let Some(cause) = self.service_outage(name) {
             return Some(ServiceTrouble { verdict: ServiceVerdict::Down, cause, lacks_file: false });
         }
-        let calls = self.describe_service(name)?.active.len().min(TRIALS_LIMIT);
-        let failures: Vec<ServiceTrouble> = (0..calls).filter_map(|_| self.try_call(name)).collect();
-        match failures.first().cloned() {
-            Some(first) if failures.len() < calls => {
-                Some(ServiceTrouble { cause: format!("some calls fail, because {}", first.cause), ..first })
+        let service = self.describe_service(name)?;
+        let active = service.active.len().min(TRIALS_LIMIT);
+        let mut answered = BTreeSet::new();
+        let mut failure = None;
+        // A call that one instance leaves unanswered goes on to another, so a success says little about who works.
+        for tried in 0..2 * active {
+            if answered.len() == active || (tried >= active && failure.is_some()) {
+                break;
             }
-            Some(first) => Some(first),
-            None => self.overload(name).map(|cause| ServiceTrouble {
-                verdict: ServiceVerdict::Overloaded,
-                cause,
-                lacks_file: false,
-            }),
+            match self.try_call(name)? {
+                Ok(server) => answered.extend(server),
+                Err(trouble) => failure = failure.or(Some(trouble)),
+            }
+        }
+        match failure {
+            Some(first) if answered.is_empty() => Some(first),
+            Some(first) => Some(ServiceTrouble { cause: format!("some calls fail, because {}", first.cause), ..first }),
+            None => {
+                let is_complete = service.active.len() <= TRIALS_LIMIT;
+                let silent: Vec<ServerId> =
+                    service.active.into_iter().filter(|server| is_complete && !answered.contains(server)).collect();
+                let cause = self.assessor().overload(service.id, &silent)?.to_string();
+                Some(ServiceTrouble { verdict: ServiceVerdict::Overloaded, cause, lacks_file: false })
+            }
         }
     }
 
-    /// Why a call fails.
-    fn try_call(&mut self, name: &str) -> Option<ServiceTrouble> {
+    /// Who answers a call, or why it fails.
+    fn try_call(&mut self, name: &str) -> Option<Result<Option<ServerId>, ServiceTrouble>> {
         let call = self.apply(Command::Call { service: name.to_owned() }).ok()??;
         let limit = self.now + WAIT_LIMIT;
         while self.is_pending(call) && self.next_at().is_some_and(|at| at <= limit) {
@@ -256,21 +274,31 @@ impl World {
         let record = self.requests.operations().get(call)?;
         let outcome = self.outcome_of(call).unwrap_or(&Outcome::Unknown);
         if *outcome == Outcome::Served {
-            return None;
+            let served = self.call_view(call)?;
+            if !served.copy.as_ref().is_some_and(Copy::is_corrupt) {
+                return Some(Ok(served.server));
+            }
+            let cause = "it returns a corrupt copy of its file".to_owned();
+            return Some(Err(ServiceTrouble { verdict: ServiceVerdict::Down, cause, lacks_file: true }));
         }
         let cause = self.failure(call).cloned().unwrap_or_else(|| self.assessor().diagnose(call, record, outcome));
         let is_reading = record.call.as_ref().and_then(|trail| trail.read).is_some_and(|read| self.is_pending(read));
         let lacks_file = is_reading || *outcome == Outcome::Refused(Refusal::FileUnavailable);
-        Some(ServiceTrouble { verdict: ServiceVerdict::Down, cause: cause.to_string(), lacks_file })
+        Some(Err(ServiceTrouble { verdict: ServiceVerdict::Down, cause: cause.to_string(), lacks_file }))
     }
+}
+
+fn needed_instances(service: &ServiceDescription) -> String {
+    let needed = service.capacity.map(|capacity| service.calls_per_second.div_ceil(capacity));
+    needed.map(|needed| format!(" It needs {needed} active instances.")).unwrap_or_default()
 }
 
 /// A sentence for each cause that leads to this verdict.
 fn consequences(points: &[SinglePoint], verdict: ServiceVerdict) -> Vec<String> {
     let points: Vec<&SinglePoint> = points.iter().filter(|point| point.trouble.verdict == verdict).collect();
     let sentence = |alike: &[&SinglePoint]| {
-        let servers: Vec<String> = alike.iter().map(|point| point.server.to_string()).collect();
-        format!("If {} is killed, it is {verdict}: {}.", servers.join(" or "), alike[0].trouble.cause)
+        let servers: Vec<ServerId> = alike.iter().map(|point| point.server).collect();
+        format!("If {} is killed, it is {verdict}: {}.", listed_with(&servers, " or "), alike[0].trouble.cause)
     };
     points.chunk_by(|one, next| one.trouble == next.trouble).map(sentence).collect()
 }

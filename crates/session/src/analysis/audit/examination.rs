@@ -14,6 +14,7 @@ use std::sync::Arc;
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, Span, Time};
+use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
@@ -183,13 +184,21 @@ impl Examination {
                     let some = if reasons.len() < calls_needed(world, name) { "for some calls " } else { "" };
                     match reasons.first() {
                         Some(reason) => self.outcome.unserved.extend([(name.clone(), format!("{some}{reason}"))]),
-                        None => self.outcome.overloaded.extend(world.overload(name).map(|cause| (name.clone(), cause))),
+                        None => {
+                            self.outcome.overloaded.extend(overload(world, name).map(|cause| (name.clone(), cause)));
+                        }
                     }
                 }
             }
             NextRequests::Nothing => {}
         }
     }
+}
+
+fn overload(world: &World, service: &str) -> Option<String> {
+    world.describe_service(service).filter(|service| service.capacity.is_some() && service.calls_per_second > 0)?;
+    let trouble = world.service_trouble(service)?;
+    (trouble.verdict == ServiceVerdict::Overloaded).then_some(trouble.cause)
 }
 
 /// Each active instance reads the file over its own links, so each gets a call.

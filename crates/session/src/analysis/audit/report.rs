@@ -201,8 +201,9 @@ impl AuditFindings {
         };
         let is_reassuring = self.is_complete && worst_of(1).is_none_or(|harm| harm == Harm::OverloadsService);
         let router = self.notes.iter().find(|note| is_reassuring && *note == ROUTER_ASSUMPTION);
-        let router = router.map(|note| format!(" {note}")).unwrap_or_default();
-        format!("{already}{found}{client}{router}").trim_end().to_owned()
+        let router = router.map_or("", String::as_str);
+        let sentences = [already, found, client, router].map(str::trim);
+        sentences.into_iter().filter(|sentence| !sentence.is_empty()).collect::<Vec<_>>().join(" ")
     }
 }
 

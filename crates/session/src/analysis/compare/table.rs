@@ -158,7 +158,19 @@ fn add_operations(rows: &mut Rows<'_>) {
         });
     }
     add_answers(rows, ["readsOk", "readsFailed"], "Reads", |world| world.metrics.reads);
-    add_answers(rows, ["callsOk", "callsFailed"], "Calls", |world| world.metrics.calls);
+    // A steady stream always has calls under way when a run ends, and those say nothing unless they hang.
+    add_answers(rows, ["callsOk", "callsFailed"], "Calls", |world| {
+        let mut calls = world.metrics.calls;
+        if calls.availability_hundredths == Some(10_000) && calls.refused + calls.unknown == 0 {
+            calls.started = calls.ok;
+        }
+        calls
+    });
+    if rows.any(|world| world.metrics.calls.ok > 0) {
+        rows.add("callP50", "Call latency, p50", Favours::Less, |world| {
+            percentile(&world.metrics.calls.latency, |times| times.median)
+        });
+    }
 }
 
 fn add_answers(

@@ -72,7 +72,7 @@ pub struct Explanation {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum WhyError {
     /// There is no such file.
-    #[error("no file named {} was ever written, so there is nothing to explain", quoted(.0))]
+    #[error("no file named {} was ever written, and no service has that name, so there is nothing to explain", quoted(.0))]
     NoSuchFile(String),
     /// There is no such operation.
     #[error("there is no {0} in this run")]

@@ -373,7 +373,7 @@ impl RemedyChange {
             Self::ThreeCoordinators => "two more machines for the coordinator",
             Self::OneMoreServer => "one more machine",
             Self::Instances { .. } => "more servers that run the service",
-            Self::ShareLoad => "less capacity after a failure than before it",
+            Self::ShareLoad => "no idle standby, so a failure takes capacity away",
             Self::DefaultTimeouts => "a longer wait before a client learns of a failure",
             Self::Setting(_) | Self::System(_) if self.weakens() => "a weaker guarantee",
             Self::Setting(_) | Self::System(_) | Self::DefaultRule(_) => "the setting's usual trade-off",

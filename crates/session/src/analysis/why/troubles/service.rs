@@ -157,7 +157,13 @@ impl SlowCall {
         let wait = shown_span(longest);
         Some(match read_end {
             _ if longest == to_instance => {
-                list_decisions(ended(&end.kind)?.1);
+                if session
+                    .world
+                    .describe_service(session.file_name(ended(&end.kind)?.1))
+                    .is_some_and(|service| !service.shares_load)
+                {
+                    list_decisions(ended(&end.kind)?.1);
+                }
                 format!("It needed {wait} to reach an instance that took it, the one on {server}.")
             }
             _ if longest == in_queue => format!("It spent {wait} in the queue of the instance on {server}."),
