@@ -90,7 +90,7 @@ test("a pasted file fills in the form on a phone, and its password is not kept",
   await page.keyboard.press("Enter");
   await page.getByText("Not applied").waitFor();
   await page.locator('[data-busy="false"]').waitFor();
-  assert.equal(new URL(page.url()).hash, "#/database/redis?appendonly=yes&replicas=0&backups=nightly&sentinels=0");
+  assert.match(new URL(page.url()).hash, /^#\/database\/redis\?appendonly=yes&replicas=0&backups=nightly&sentinels=0&input=pasted&assumed=[\w%-]+$/);
   const kept = await page.getByTestId("database").evaluate((root) => JSON.stringify([root.innerHTML, localStorage, sessionStorage]));
   assert.ok(!kept.includes("hunter2"));
   assert.ok(await page.getByTestId("database").evaluate((root) => root.scrollWidth <= root.clientWidth));

@@ -87,7 +87,7 @@ async function openInMoodle(version, { forceCompleted = false, isDown = false } 
 async function assertRecovered({ server, player, notice }, version) {
   await notice.waitFor({ state: "hidden" });
   assert.deepEqual(Object.fromEntries(Object.keys(version.finished).map((name) => [name, server.tracks[name]])), version.finished);
-  assert.match(server.tracks["cmi.suspend_data"], /^r1:/);
+  assert.match(server.tracks["cmi.suspend_data"], /^r2:/);
   assert.deepEqual(player.complaints, []);
   await player.context().close();
 }

@@ -52,7 +52,8 @@ test("the biggest file survives an undo, a reload and the end of its tab", async
 
   const next = await open({ context: page.context() });
   await next.getByTestId("saved-offer").waitFor();
-  assert.equal(await next.getByText("big.zip").count(), 0);
+  assert.equal(await next.getByTestId("file-big.zip").count(), 0);
+  assert.match(await next.getByTestId("saved-offer").textContent(), /3 servers with big\.zip/);
   assert.deepEqual(await misplaced(next.locator("#front")), []);
   await assertAccessible(next);
   await next.getByTestId("saved-open").click();

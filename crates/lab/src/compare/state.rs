@@ -94,6 +94,8 @@ pub(crate) struct ComparisonState {
     moment: Option<Span>,
     /// The length that the address has given.
     length: Option<Span>,
+    /// The address from which it was opened.
+    origin: Option<Address>,
 }
 
 impl ComparisonState {
@@ -123,11 +125,17 @@ impl ComparisonState {
             hovered: None,
             moment: None,
             length: None,
+            origin: None,
         }
     }
 
-    pub(super) fn with_address(self, Address { links, length }: Address) -> Self {
-        Self { picks: links.map(Pick::Link), length: Some(length), ..self }
+    pub(super) fn with_address(self, address: Address) -> Self {
+        Self {
+            picks: address.links.clone().map(Pick::Link),
+            length: Some(address.length),
+            origin: Some(address),
+            ..self
+        }
     }
 
     #[cfg(test)]
@@ -341,7 +349,9 @@ impl ComparisonState {
                 tried.map_or_else(|| "a variation".to_owned(), |tried| tried.title.clone())
             }
             Pick::Setting(line) => line.clone(),
-            Pick::Link(_) => "a linked run".to_owned(),
+            Pick::Link(link) => {
+                self.origin.as_ref().and_then(|origin| origin.name_of(link)).unwrap_or("a linked run").to_owned()
+            }
             Pick::Scenario(slug) => {
                 Scenario::by_slug(slug).map_or_else(|| slug.clone(), |scenario| scenario.title().to_owned())
             }

@@ -20,6 +20,9 @@ pub(super) fn branch_name(current: &Session, session: &Session) -> String {
     }
     let added = new.overrides.strip_prefix(old.overrides.as_slice()).and_then(<[_]>::last);
     let changed = added.or_else(|| new.overrides.iter().rev().find(|set| !old.overrides.contains(set)));
+    if let Some(all @ [_, _, ..]) = new.overrides.strip_prefix(old.overrides.as_slice()) {
+        return all.iter().map(|set| labels::setting(new, set)).collect::<Vec<_>>().join(" and ");
+    }
     match changed {
         Some(set) if set.key == "backups" && current.backups().is_empty() => "with a backup".to_owned(),
         Some(set) => labels::setting(new, set),

@@ -66,7 +66,11 @@ fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {
                 if entry.is_unreadable {
                     <button data-testid="run-download" onclick={download} aria-label={format!("Download {}", entry.title)}>{ "Download" }</button>
                 }
-                <button class="quiet" onclick={forget} aria-label={format!("Delete {}", entry.title)}>{ "Delete" }</button>
+                <details class="kept-delete">
+                    <summary class="button quiet" aria-label={format!("Delete {}", entry.title)}>{ "Delete" }</summary>
+                    <span class="note">{ "You can't undo that. " }</span>
+                    <button data-testid="run-delete" onclick={forget}>{ "Delete it for good" }</button>
+                </details>
             }
         </li>
     }

@@ -254,7 +254,12 @@ fn single_copies(caption: &mut Caption, rows: &[&LedgerRow], view: &View) {
 
 fn nothing_acknowledged(caption: &mut Caption, view: &View) {
     let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::Pending) else {
-        caption.say("The cluster stores no files.");
+        let is_writing = view.operations.iter().any(|one| one.kind == OperationKind::Write && one.ended.is_none());
+        caption.say(if is_writing {
+            "The cluster stores no files yet. A write is on its way."
+        } else {
+            "The cluster stores no files."
+        });
         return;
     };
     let mut open = view.operations.iter().filter(|one| one.file == row.file && one.ended.is_none());

@@ -6,6 +6,8 @@ use replicarium_systems::{Configuration, InputState, Reading, System};
 const ROUTE: &str = "#/database";
 /// Says that the settings were pasted. The text itself may hold secrets and host names, so it stays out.
 const INPUT_KEY: &str = "input";
+/// The settings that the pasted text did not give, with commas between them.
+const ASSUMED_KEY: &str = "assumed";
 const INPUT_STATES: [(&str, InputState); 3] =
     [("pasted", InputState::Read), ("unread", InputState::PartlyRead), ("faulty", InputState::Faulty)];
 
@@ -17,6 +19,8 @@ pub(super) fn write(reading: &Reading) -> String {
     let configuration = &reading.configuration;
     let input = INPUT_STATES.iter().find(|(_, state)| Some(*state) == reading.input_state());
     let pairs = configuration.changed().into_iter().chain(input.map(|(word, _)| (INPUT_KEY, *word)));
+    let assumed = reading.assumed.join(",");
+    let pairs = pairs.chain((input.is_some() && !assumed.is_empty()).then_some((ASSUMED_KEY, assumed.as_str())));
     let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
     let separator = if query.is_empty() { "" } else { "?" };
     format!("{ROUTE}/{}{separator}{query}", configuration.system().name())
@@ -33,16 +37,25 @@ pub(super) fn read(fragment: &str) -> Result<Reading, String> {
     };
     let mut configuration = Configuration::new(system);
     let mut input = None;
+    let mut assumed = Vec::new();
     for (name, value) in form_urlencoded::parse(query.as_bytes()) {
         if name == INPUT_KEY {
             let known = INPUT_STATES.iter().find(|(word, _)| *word == value);
             input = Some(known.map_or(InputState::PartlyRead, |(_, state)| *state));
             continue;
         }
+        if name == ASSUMED_KEY {
+            assumed = value.split(',').filter_map(|name| Some(system.setting(name)?.name)).collect();
+            continue;
+        }
         configuration.set(&name, &value).map_err(|error| format!("This address can't be opened: {error}"))?;
     }
     Ok(match input {
-        Some(state) => Reading::without_input(configuration, state),
+        Some(state) => {
+            let mut reading = Reading::without_input(configuration, state);
+            reading.assumed = assumed;
+            reading
+        }
         None => configuration.into(),
     })
 }
@@ -71,10 +84,14 @@ mod tests {
         for (text, word) in [("fsync = on\n", "pasted"), ("fsync = on\ninclude 'secret-host.conf'\n", "unread")] {
             let pasted = replicarium_systems::read_files(&[("postgresql.conf", text)], None).unwrap();
             let address = write(&pasted);
-            assert_eq!(address, format!("#/database/postgresql?standbys=0&input={word}"));
+            assert!(
+                address.starts_with(&format!("#/database/postgresql?standbys=0&input={word}&assumed=")),
+                "{address}"
+            );
             let reloaded = read(&address).unwrap();
             assert_eq!(reloaded.may_hide_a_loss(), pasted.may_hide_a_loss());
             assert!(reloaded.notes[0].contains("another answer"));
+            assert_eq!(reloaded.assumed, pasted.assumed);
             assert_eq!(write(&reloaded), address);
         }
         assert!(read("#/database/redis?input=faulty").unwrap().present_fault.is_some());

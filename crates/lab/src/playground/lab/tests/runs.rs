@@ -161,6 +161,11 @@ fn the_address_of_a_comparison_gives_the_same_one_with_the_earlier_run_first() {
     lab.play_for(200);
     lab.kill(1);
     lab.send(Act::Policy(PolicyAct::Again(vec![("protocol.acks".to_owned(), "1".to_owned())])));
+    // These come after the moment at which the comparison opens.
+    lab.play_for(300);
+    lab.kill(2);
+    lab.kill(3);
+    lab.play_for(300);
     lab.send(Act::Compare(Move::Open));
     let first = lab.comparison.current().unwrap();
     assert!(first.labels()[1].ends_with('1'), "{:?}", first.labels());

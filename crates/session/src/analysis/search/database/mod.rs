@@ -173,7 +173,13 @@ impl DatabaseSearch {
                 DatabaseStage::Replaying(search, shown, replay)
             }
             DatabaseStage::Remedying(index, trials) if has_ended => {
-                self.answer.rows[index].remedy = trials.selection.best;
+                let has_unread_input = self.answer.has_unread_input;
+                self.answer.rows[index].remedy = trials.selection.best.map(|mut remedy| {
+                    if has_unread_input && remedy.loss == DataLoss::NotFound {
+                        remedy.effect.push_str(" Part of the input was not read, so whether it is safe is not known.");
+                    }
+                    remedy
+                });
                 self.next_remedy(index + 1)
             }
             stage => stage,
