@@ -4,7 +4,7 @@
   /** @returns {"lab" | "simple"} */
   const view = () => {
     const query = new URLSearchParams(location.search);
-    const isSimpleRoute = /^#\/(examples($|\?)|example\/|view\/|database($|[/?]))/.test(location.hash);
+    const isSimpleRoute = /^#\/(examples($|\?)|example\/|view\/|website$|database($|[/?]))/.test(location.hash);
     // The lab takes links out of the address, and marks its history entries with a number.
     const isLab =
       location.hash !== "" || parent !== self || typeof history.state === "number" || query.has("lab") || query.has("course");

@@ -9,7 +9,7 @@
    * @returns {string}
    */
   const section = ({ pathname, search, hash }) => {
-    const route = /^#\/(example|database|course|editor|view)/.exec(hash)?.[1].replace("editor", "course");
+    const route = /^#\/(example|website|database|course|editor|view)/.exec(hash)?.[1].replace("editor", "course");
     return pathname.replace(/(index|-2)?\.html$/, "") + (route ?? (search.includes("lab") ? "lab" : ""));
   };
 

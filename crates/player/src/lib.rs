@@ -38,5 +38,6 @@ mod timeline;
 mod undo;
 pub mod view;
 pub mod walkthrough;
+mod website;
 
 pub use advice::hint;

@@ -50,6 +50,7 @@ pub(crate) fn finish(mut opening: Opening) -> Result<Session, String> {
 #[derive(Clone, Copy)]
 pub(crate) struct Stories {
     pub(crate) built_in: fn(&str) -> Result<Arc<Scenario>, String>,
+    pub(crate) website: fn() -> Result<Source, String>,
     of_link: fn(&str) -> Result<Opening, String>,
     of_saved: fn(&[u8]) -> Result<Opening, String>,
     /// The next example in the gallery.
@@ -60,6 +61,7 @@ pub(crate) struct Stories {
 
 part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
     built_in,
+    website,
     of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
     of_saved: |bytes| match StoredBranches::read(bytes) {
         Ok(stored) => Ok(stored.opening()),
@@ -72,6 +74,11 @@ part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
 /// The part that reads stories. It must be loaded before a link or a built-in scenario is opened.
 pub(crate) fn loaded_stories() -> Result<Stories, String> {
     STORIES.get().ok_or_else(|| NOT_LOADED.to_owned())
+}
+
+fn website() -> Result<Source, String> {
+    let scenario = crate::settings::with(&Scenario::free_play(), &crate::website::settings());
+    scenario.map(|scenario| Source::of(Arc::new(scenario))).map_err(|error| refusal(&error))
 }
 
 /// The built-in scenario with this slug.

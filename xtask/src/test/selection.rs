@@ -72,6 +72,7 @@ pub const JOURNEYS: &[Test] = &[
     test("lab", "a newcomer kills the primary"),
     test("lab", "branches can be undone and survive a reload"),
     test("site", "every page has the header and a link preview"),
+    test("website", "the front page gets a website"),
 ];
 
 /// All journeys, or those that match a filter.

@@ -120,11 +120,12 @@ pub struct Audited {
 }
 
 /// The keywords of `keeps`, each with the harm that it rules out.
-pub(crate) const KEPT: [(&str, Harm); 4] = [
+pub(crate) const KEPT: [(&str, Harm); 5] = [
     ("data", Harm::LosesData),
     ("reads", Harm::StopsReads),
     ("writes", Harm::StopsWrites),
     ("services", Harm::StopsService),
+    ("capacity", Harm::OverloadsService),
 ];
 
 /// The harms that the keywords of `keeps` rule out.

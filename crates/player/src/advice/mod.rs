@@ -5,6 +5,7 @@
 
 pub mod hint;
 mod remedy;
+pub(crate) mod service;
 pub(crate) mod stage;
 mod table;
 
@@ -26,6 +27,8 @@ pub struct Rescue {
 pub(crate) enum Step {
     Give(Command),
     Rescue(Rescue),
+    /// Takes back a kill, and stays at the guide's step.
+    UndoKill,
     /// Leaves a replay.
     BackToNow,
     WriteTwice(String),
@@ -58,6 +61,8 @@ pub(crate) struct Advice {
     pub(crate) offer: Option<Offer>,
     /// Whether the advice repairs something that is broken.
     pub(crate) is_remedy: bool,
+    /// Whether the moment for its offer would soon be over, so that the run should pause.
+    pub(crate) is_fleeting: bool,
     /// The command whose control in the table gets a ring.
     pub(crate) meant: Option<Command>,
 }

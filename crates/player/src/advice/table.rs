@@ -10,6 +10,7 @@ use crate::board::backup::RestorePreview;
 use crate::board::caption::receivers;
 use crate::board::claim::{Claim, FileFact};
 use crate::board::column::{Column, ServerState};
+use crate::board::monitor::Monitor;
 use crate::board::origin::{given, has_workload};
 use crate::board::request::ADD_SERVER;
 use crate::board::row::{Row, Status};
@@ -26,12 +27,14 @@ pub(crate) struct Situation<'a> {
     pub(crate) loss: Option<&'a Rescue>,
     /// The rescue that the visitor has begun.
     pub(crate) rescue: Option<&'a Rescue>,
+    pub(crate) can_undo: bool,
+    pub(crate) monitor: Option<&'a Monitor>,
 }
 
 impl<'a> Situation<'a> {
     /// A cluster without a loss that the visitor could take back.
     pub(crate) fn of(session: &'a Session, view: &'a View, board: &'a Board, is_at_rest: bool) -> Self {
-        Self { session, view, board, is_at_rest, loss: None, rescue: None }
+        Self { session, view, board, is_at_rest, loss: None, rescue: None, can_undo: false, monitor: None }
     }
 
     /// `prompt` asks the guide.
@@ -67,6 +70,14 @@ impl<'a> Situation<'a> {
     }
 
     fn leave_replay(&self) -> Advice {
+        // A link's reader has done nothing that could be discarded.
+        if !self.can_undo {
+            return Advice::with_step(
+                "This is a replay of how the cluster was built.",
+                "Skip to its end",
+                Step::BackToNow,
+            );
+        }
         let mut files: Vec<String> = Vec::new();
         for timed in &self.session.commands()[self.session.given()..] {
             if let Command::Write { file, .. } = &timed.command
@@ -360,7 +371,7 @@ fn claim(row: &Row, fact: FileFact) -> Claim {
     Claim::File(row.name.clone(), fact)
 }
 
-fn bring_back(column: &Column, reason: &str) -> Advice {
+pub(super) fn bring_back(column: &Column, reason: &str) -> Advice {
     because(reason, remedy::bring_back(column.id, column.state))
 }
 

@@ -12,13 +12,17 @@ use super::claim::{Claim, ClusterFact, Fate, FileFact, RequestFact, ServerFact, 
 use super::column::Column;
 use super::origin::given;
 use super::row::{Row, Status};
+use super::service_claim::ServiceFact;
+use super::write_rules::{is_toggle, waits_for_acks};
 
 pub(crate) fn claims(session: &Session, view: &View, board: &Board) -> Vec<Claim> {
     let mut writer = Writer { session, view, board, claims: Vec::new() };
     match given(session).next_back() {
         Some(command) => writer.action(command),
-        None => writer.opening(),
+        None if board.services.is_empty() => writer.opening(),
+        None => {}
     }
+    writer.services();
     writer.claims
 }
 
@@ -72,6 +76,15 @@ impl<'a> Writer<'a> {
 
     fn files(&self, is_wanted: impl Fn(&Row) -> bool) -> Vec<&'a Row> {
         self.board.files().map(AsRef::as_ref).filter(|row| is_wanted(row)).collect()
+    }
+
+    /// The first service, and any other that is in trouble.
+    fn services(&mut self) {
+        for (index, service) in self.board.services.iter().enumerate() {
+            let fact = ServiceFact::of(service, self.session);
+            let is_idle = matches!(fact, ServiceFact::Runs { .. }) && (index > 0 || self.claims.len() > 1);
+            self.claims.extend((!is_idle).then(|| Claim::OfService(service.name.clone(), fact)));
+        }
     }
 
     fn opening(&mut self) {
@@ -152,6 +165,17 @@ impl<'a> Writer<'a> {
                 let led = self.files(|row| row.exists() && row.primary == Some(*server));
                 let fact = if led.is_empty() { ServerFact::AskedToLead } else { ServerFact::Leads(names(&led)) };
                 self.change(Claim::Server(*server, fact));
+            }
+            Command::SetPolicy { .. } if is_toggle(command) => {
+                self.say(ClusterFact::WaitsForAcks(waits_for_acks(&self.session.settings().policy)));
+            }
+            Command::AddService { .. }
+            | Command::SetInstances { .. }
+            | Command::SetService { .. }
+            | Command::SetTraffic { .. }
+                if !self.board.services.is_empty() =>
+            {
+                self.losses();
             }
             _ => self.summary(),
         }
@@ -305,6 +329,10 @@ impl<'a> Writer<'a> {
             }
             OutcomeView::Ok { .. } => {
                 say(RequestFact::Acknowledged);
+                let is_timed = !self.board.services.is_empty() || given(self.session).any(is_toggle);
+                if is_timed && let Some(ended) = operation.ended {
+                    say(RequestFact::Took(ended.since(operation.started)));
+                }
                 self.location(row);
             }
             OutcomeView::Refused(refusal) => say(RequestFact::Refused(*refusal)),

@@ -2,12 +2,14 @@
 //! parses English.
 
 use replicarium_engine::client::Refusal;
-use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::sim::{Content, ServerId, Span};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::OperationKind;
 use replicarium_stage::scene::short_text;
 
-use super::trial::{Loss, Trial};
+use super::service::{noun, title};
+use super::service_claim::ServiceFact;
+use super::trial::{Loss, Stoppage, Trial};
 use crate::story::{Caption, Tone, Topic, list, short_name};
 
 /// One sentence. Files are named in full.
@@ -21,6 +23,7 @@ pub(crate) enum Claim {
     Request(String, OperationKind, RequestFact),
     Cluster(ClusterFact),
     Attack(AttackFact),
+    OfService(String, ServiceFact),
 }
 
 /// About *Try to break it*, which changes only a copy of the cluster.
@@ -33,6 +36,10 @@ pub(crate) enum AttackFact {
     },
     /// There is at least one loss.
     WouldLose(Vec<Loss>),
+    /// It loses no write.
+    WouldStop(Stoppage),
+    /// The attack was repeated after its fix, and this service stays up.
+    StaysUp(String),
     /// The attack was repeated after its fix.
     Survived {
         /// If a write of the attack got no ack, the servers that have it.
@@ -112,6 +119,8 @@ pub(crate) enum RequestFact {
         has_backup: bool,
     },
     Acknowledged,
+    /// The time until its client was answered.
+    Took(Span),
     Refused(Refusal),
     TimedOut,
 }
@@ -149,6 +158,7 @@ pub(crate) enum ClusterFact {
     /// One file, or all.
     Restored(Option<String>),
     RestoreFailed,
+    WaitsForAcks(bool),
 }
 
 /// The claims' sentences, each with its emphasis.
@@ -181,6 +191,7 @@ impl Claim {
             Self::Request(file, kind, fact) => fact.sentence(&short_name(file), *kind),
             Self::Cluster(fact) => fact.sentence(),
             Self::Attack(fact) => fact.sentence(),
+            Self::OfService(name, fact) => fact.sentence(name),
         }
     }
 
@@ -197,13 +208,14 @@ impl Claim {
     fn tone(&self) -> Tone {
         match self {
             Self::File(_, FileFact::SurvivesUnacknowledged(_))
-            | Self::Attack(AttackFact::Survived { .. })
+            | Self::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp(_))
             | Self::Request(.., RequestFact::Acknowledged)
             | Self::Cluster(ClusterFact::Restored(_) | ClusterFact::SurvivesAnyPair) => Tone::Good,
             Self::Files(_, Fate::Lost | Fate::WriteLost)
-            | Self::Attack(AttackFact::WouldLose(_))
+            | Self::Attack(AttackFact::WouldLose(_) | AttackFact::WouldStop(_))
             | Self::Request(.., RequestFact::Refused(_) | RequestFact::TimedOut)
             | Self::Cluster(ClusterFact::RestoreFailed | ClusterFact::WouldLose(_)) => Tone::Bad,
+            Self::OfService(_, fact) if fact.is_trouble() => Tone::Bad,
             Self::Files(_, Fate::Unavailable) => Tone::Strong,
             _ => Tone::Plain,
         }
@@ -234,6 +246,13 @@ impl AttackFact {
                     more => format!("You would lose {what}, and more in {more} other files."),
                 }
             }
+            Self::WouldStop(Stoppage { service, is_overload: true }) => {
+                format!("That would overload {}.", noun(service))
+            }
+            Self::WouldStop(Stoppage { service, .. }) => {
+                format!("{} would be down.", title(service))
+            }
+            Self::StaysUp(service) => format!("{} now survives the same attack.", title(service)),
             Self::Survived { unacknowledged_on: None } => "The same attack now loses nothing.".to_owned(),
             Self::Survived { unacknowledged_on: Some(holders) } if holders.is_empty() => {
                 "The same attack now loses nothing, because its write is never acknowledged.".to_owned()
@@ -337,6 +356,7 @@ impl RequestFact {
                 format!("{name} is deleted. A deletion is replicated too, so only a backup protects against it.")
             }
             Self::Acknowledged => "The write is acknowledged.".to_owned(),
+            Self::Took(span) => format!("That took {} ms.", span.as_micros() / 1_000),
             Self::Refused(Refusal::TooFewInSync) => {
                 format!("The {noun} of {name} was refused, because too few servers are in sync.")
             }
@@ -381,6 +401,10 @@ impl ClusterFact {
             Self::Restored(Some(file)) => format!("{} is back from the backup.", short_name(file)),
             Self::Restored(None) => "Every file is back as it was in the backup.".to_owned(),
             Self::RestoreFailed => "The restore failed, because a file could not be written.".to_owned(),
+            Self::WaitsForAcks(true) => "Writes wait for the replicas' acks again.".to_owned(),
+            Self::WaitsForAcks(false) => {
+                "Writes no longer wait for acks. They are quicker, but a kill can lose one.".to_owned()
+            }
         }
     }
 }

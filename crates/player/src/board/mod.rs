@@ -1,4 +1,4 @@
-//! The table of a cluster: a column for each server, and a row for each file.
+//! The table of a cluster: a column for each server, and a row for each service and file.
 
 pub(crate) mod acks;
 pub(crate) mod backup;
@@ -6,6 +6,7 @@ pub(crate) mod caption;
 pub(crate) mod claim;
 pub(crate) mod column;
 pub(crate) mod failover;
+pub(crate) mod monitor;
 pub(crate) mod origin;
 pub(crate) mod payload;
 mod recent;
@@ -13,9 +14,13 @@ pub(crate) mod request;
 pub(crate) mod result;
 mod roles;
 pub(crate) mod row;
+pub(crate) mod service;
+pub(crate) mod service_claim;
 pub(crate) mod transfer;
 pub(crate) mod trial;
+pub(crate) mod visitors;
 pub(crate) mod wait;
+pub(crate) mod write_rules;
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -32,6 +37,8 @@ use self::column::Column;
 use self::failover::Failover;
 use self::origin::is_before_backup;
 use self::row::{Row, Status};
+use self::service::{InstanceState, Service};
+use self::write_rules::WriteRules;
 use crate::action::SERVERS_LIMIT;
 use crate::story::short_name;
 
@@ -47,7 +54,9 @@ pub(crate) fn lane(one: NodeId, other: NodeId) -> [NodeId; 2] {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Board {
     pub(crate) columns: Vec<Column>,
+    pub(crate) services: Vec<Service>,
     pub(crate) rows: Vec<Rc<Row>>,
+    pub(crate) write_rules: Option<WriteRules>,
     /// When the backup that has a column was made, since the start of the run.
     pub(crate) backup_time: Option<Span>,
     /// Its delay, if that column is a delayed replica.
@@ -116,7 +125,9 @@ impl Board {
         let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
         let mut board = Self {
             columns,
+            services: Vec::new(),
             rows,
+            write_rules: WriteRules::of(session),
             backup_time,
             backup_delay,
             skipped_by_backup,
@@ -128,6 +139,9 @@ impl Board {
         };
         board.failovers = Failover::all(&board, session, view);
         Failover::hold_back(&mut board, session, view);
+        let described =
+            view.services.iter().filter_map(|one| Some((session.world().describe_service(&one.name)?, one)));
+        board.services = described.map(|(service, one)| Service::of(service, one, &board)).collect();
         board
     }
 
@@ -146,9 +160,15 @@ impl Board {
         lanes
     }
 
-    /// Whether the copies of some file can change.
+    /// The lanes from the client to each active instance.
+    pub(crate) fn lanes_of_services(&self) -> impl Iterator<Item = [NodeId; 2]> {
+        let active = self.services.iter().flat_map(|service| service.servers(InstanceState::Active));
+        active.map(|server| lane(CLIENT, server.into()))
+    }
+
+    /// Whether the instances of some service or the copies of some file can change.
     pub(crate) fn is_adjustable(&self) -> bool {
-        self.rows.iter().any(|row| row.wanted.is_some())
+        !self.services.is_empty() || self.rows.iter().any(|row| row.wanted.is_some())
     }
 
     pub(crate) fn column(&self, server: ServerId) -> Option<&Column> {
@@ -209,6 +229,15 @@ impl Board {
             _ => None,
         }
     }
+}
+
+/// The view without the messages of the services' traffic, which are only dots.
+pub(crate) fn view_without_traffic(session: &Session) -> View {
+    let mut view = session.view();
+    if !view.services.is_empty() {
+        view.messages.retain(|message| !session.world().carries_traffic(message.id));
+    }
+    view
 }
 
 /// Whether messages of this kind travel above the table.

@@ -5,6 +5,7 @@ use replicarium_engine::world::{BackupAction, Command};
 use replicarium_session::Session;
 
 use crate::action::SERVERS_LIMIT;
+use crate::website;
 
 /// The slug of the front page's scenario.
 pub(crate) const SLUG: &str = "free-play";
@@ -19,7 +20,13 @@ pub(crate) fn suits(session: &Session) -> bool {
 
 /// Whether the visitor has changed nothing.
 pub(crate) fn is_untouched(session: &Session) -> bool {
-    session.commands().is_empty() && session.scenario().overrides.is_empty()
+    let overrides = &session.scenario().overrides;
+    session.commands().is_empty() && (overrides.is_empty() || *overrides == website::settings())
+}
+
+/// Whether the run began with the website.
+pub(crate) fn is_website(session: &Session) -> bool {
+    session.scenario().slug == SLUG && session.scenario().overrides.starts_with(&website::settings())
 }
 
 /// Where a replay begins. A visitor who acted on the front page's still picture never saw the writes that led to it.

@@ -6,6 +6,7 @@ use replicarium_engine::world::{Command, Direction};
 use super::Board;
 use super::column::{Column, ServerState};
 use super::row::{Cell, CellState, Row};
+use super::write_rules::WriteRules;
 
 pub(crate) const ADD_SERVER: Command = Command::AddServer { zone: None };
 
@@ -120,6 +121,9 @@ impl Board {
         for column in &self.columns {
             requests.extend([Request::Give(column.main_button().command), Request::OpenMenu(column.id)]);
         }
+        requests.extend(self.services.iter().flat_map(|service| service.requests(self)));
+        let of_rules = self.write_rules.iter().flat_map(WriteRules::commands);
+        requests.extend(self.new_website().into_iter().chain(of_rules).map(Request::Give));
         for row in self.shown_rows() {
             requests.extend(row.request_of_name());
             requests.extend([row.fewer(), row.more()].map(Request::from));

@@ -6,6 +6,7 @@ use replicarium_engine::sim::ServerId;
 
 use super::Board;
 use super::column::{Column, ServerState};
+use super::service::InstanceState;
 
 impl Board {
     pub(crate) fn leads_a_file(&self, server: ServerId) -> bool {
@@ -69,7 +70,9 @@ impl Board {
         if self.is_primary(server) {
             self.roles.leader
         } else if !self.leads_a_file(server) && !self.files().any(|row| row.has_copy_on(server)) {
-            "empty"
+            let mut instances = self.services.iter().flat_map(|service| &service.instances);
+            let has_instance = instances.any(|one| one.server == server && one.state != InstanceState::Free);
+            if has_instance { "running" } else { "empty" }
         } else if self.has_roles_in_cells() {
             "running"
         } else {

@@ -13,6 +13,9 @@ use super::origin::{given, has_visitors_backup};
 use super::recent::last_killed;
 use crate::story::{list, short_name};
 
+/// The text of a file that the page writes for the visitor.
+pub(crate) const SAMPLE_TEXT: &str = "Meet at 7\n";
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Status {
     Safe,
@@ -422,6 +425,12 @@ impl Row {
     pub(crate) fn drop_from(&self, server: ServerId) -> Option<Command> {
         let is_spare = self.wanted.is_some() && self.placed.contains(&server) && self.places > self.fewest;
         (is_spare && self.has_copy_on(server)).then(|| self.set_copies(self.places - 1, Some(server)))
+    }
+
+    /// The command that gives a lost or deleted file a new text.
+    pub(crate) fn rewritten(&self) -> Command {
+        let placement = Placement::EveryServer.adjustable();
+        Command::Write { file: self.name.clone(), content: Content::new(SAMPLE_TEXT.as_bytes()), placement }
     }
 
     fn changeable(&self) -> Result<CopyCount, String> {

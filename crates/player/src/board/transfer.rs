@@ -87,6 +87,13 @@ impl Transfer {
         Self { file, enters_cell, lost: message.lost, is_doomed: message.doomed, ..plain }
     }
 
+    /// A message of a service's traffic. An answer is told from a call by its payload.
+    pub(super) fn of_call(message: &MessageView) -> Self {
+        let payload = if message.kind == MessageKind::Answer { Payload::Ok } else { Payload::Other("") };
+        let plain = Self::new(message.from.into(), message.to.into(), payload, message.sent, message.arrives);
+        Self { lost: message.lost, is_doomed: message.doomed, ..plain }
+    }
+
     fn to_backup(row: &Row, taken: Time) -> Option<Self> {
         let kept = row.backup.as_ref().filter(|_| !row.protocol.splits_files())?;
         let source = row.primary.iter().chain(&row.holders).find(|server| row.content_on(**server) == Some(kept))?;

@@ -18,6 +18,14 @@ pub(crate) struct Trial {
     /// They still have copies, but an acknowledged write is gone.
     pub(crate) outdated: Vec<String>,
     pub(crate) surviving: Vec<String>,
+    pub(crate) stoppage: Option<Stoppage>,
+}
+
+/// A service that is still down or overloaded once a failover has had its time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Stoppage {
+    pub(crate) service: String,
+    pub(crate) is_overload: bool,
 }
 
 impl Trial {
@@ -64,4 +72,6 @@ pub(crate) struct Fix {
     /// It completes a sentence, as in "keep 3 copies of draft.txt".
     pub(crate) description: String,
     pub(crate) commands: Vec<Command>,
+    /// A sentence about its price.
+    pub(crate) cost: String,
 }

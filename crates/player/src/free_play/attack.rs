@@ -4,18 +4,19 @@
 
 use std::rc::Rc;
 
+use replicarium_session::Session;
 use replicarium_session::analysis::Progress;
 
 use super::FreePlay;
+use super::attack_playback::Playback;
+use super::guide::LaterSteps;
 use crate::advice::{Advice, Step};
 use crate::board::claim::{AttackFact, Claim};
 use crate::board::trial::{Fix, ShownTrials};
+use crate::board::{Board, is_drawn, view_without_traffic};
 use crate::search::attack::{Attack, Finding, Order};
 use crate::search::report::Report;
 use crate::table::Table;
-
-/// Each step is shown this long before the next.
-const STEP_MS: f64 = 1_500.0;
 
 #[derive(Clone)]
 enum Phase {
@@ -24,8 +25,7 @@ enum Phase {
     Searching(Progress),
     Playing {
         attack: Rc<Attack>,
-        shown_ms: f64,
-        step: usize,
+        playback: Box<Playback>,
     },
     NothingFound {
         sentence: String,
@@ -48,11 +48,13 @@ pub(super) struct AttackRun {
     report: Option<Report>,
     /// Whether an attacker has taken the order.
     is_ordered: bool,
+    /// The service that the attack stopped before its fix.
+    saved_service: Option<String>,
 }
 
 impl AttackRun {
     fn new(order: Order, phase: Phase) -> Self {
-        Self { order, phase, fix: FixState::Sought, report: None, is_ordered: false }
+        Self { order, phase, fix: FixState::Sought, report: None, is_ordered: false, saved_service: None }
     }
 
     /// Whether the world rests, and the table shows the attack.
@@ -62,42 +64,53 @@ impl AttackRun {
 
     /// Whether a later step is yet to be shown. The verdict counts as one.
     pub(super) fn is_playing(&self) -> bool {
-        matches!(&self.phase, Phase::Playing { attack, step, .. } if *step < attack.steps.len())
+        self.played_session().is_some()
     }
 
-    /// Returns whether the next step is shown.
-    pub(super) fn tick(&mut self, frame_ms: f64) -> bool {
-        let Phase::Playing { attack, shown_ms, step } = &mut self.phase else { return false };
-        let before = *step;
-        *shown_ms += frame_ms;
-        while *step < attack.steps.len() && *shown_ms >= STEP_MS {
-            *step += 1;
-            *shown_ms -= STEP_MS;
-        }
-        *step > before
+    pub(super) fn played_session(&self) -> Option<&Session> {
+        let Phase::Playing { attack, playback } = &self.phase else { return None };
+        (playback.step() < attack.steps.len()).then(|| playback.session())
+    }
+
+    /// Returns whether a new picture is due.
+    pub(super) fn tick(&mut self, table: &Table, frame_ms: f64) -> bool {
+        let is_playing = self.is_playing();
+        let Phase::Playing { attack, playback } = &mut self.phase else { return false };
+        is_playing && playback.tick(&attack.commands, table, frame_ms)
     }
 
     /// Returns whether there are steps to play again.
-    pub(super) fn rewind(&mut self) -> bool {
-        let Phase::Playing { shown_ms, step, .. } = &mut self.phase else { return false };
-        *shown_ms = 0.0;
-        *step = 0;
+    pub(super) fn rewind(&mut self, real: &Session) -> bool {
+        let Phase::Playing { attack, playback } = &mut self.phase else { return false };
+        **playback = Playback::new(real, &attack.commands);
         true
     }
 
     pub(super) fn claims(&self) -> Vec<Claim> {
+        let is_after_fix_of_loss = self.order.repeated.is_some() && self.saved_service.is_none();
         let fact = match &self.phase {
             Phase::Fixing | Phase::Searching(_) => AttackFact::Searching,
             Phase::NothingFound { sentence, .. } => AttackFact::NothingFound(sentence.clone()),
-            Phase::Playing { attack, step, .. } => match attack.steps.get(*step) {
-                Some(shown) => AttackFact::Step { label: shown.label.clone(), is_first: *step == 0 },
-                None if attack.losses.is_empty() => AttackFact::Survived {
-                    unacknowledged_on: attack.steps.iter().rev().find_map(|step| step.unacknowledged_on.clone()),
-                },
-                None => AttackFact::WouldLose(attack.losses.clone()),
-            },
+            Phase::Playing { attack, playback } => {
+                match (attack.steps.get(playback.step()), attack.stoppage(), &self.saved_service) {
+                    (Some(shown), ..) => {
+                        AttackFact::Step { label: shown.label.clone(), is_first: playback.step() == 0 }
+                    }
+                    _ if !attack.losses.is_empty() => AttackFact::WouldLose(attack.losses.clone()),
+                    (_, Some(stoppage), _) if !is_after_fix_of_loss => AttackFact::WouldStop(stoppage.clone()),
+                    (.., Some(service)) => AttackFact::StaysUp(service.clone()),
+                    _ => AttackFact::Survived {
+                        unacknowledged_on: attack.steps.iter().rev().find_map(|step| step.unacknowledged_on.clone()),
+                    },
+                }
+            }
         };
-        vec![Claim::Attack(fact)]
+        // A fix that saves a write need not save a service.
+        let stoppage = match (&fact, &self.phase) {
+            (AttackFact::Survived { .. }, Phase::Playing { attack, .. }) => attack.stoppage().cloned(),
+            _ => None,
+        };
+        [fact].into_iter().chain(stoppage.map(AttackFact::WouldStop)).map(Claim::Attack).collect()
     }
 
     pub(super) fn advice(&self) -> Advice {
@@ -110,13 +123,15 @@ impl AttackRun {
             }
             (Phase::NothingFound { .. }, _) => Advice::with_step("", "Back to the cluster", Step::EndAttack),
             _ if self.is_playing() => Advice::default(),
-            (Phase::Playing { attack, .. }, _) if attack.losses.is_empty() => {
+            (Phase::Playing { attack, .. }, _) if attack.losses.is_empty() && attack.stoppage().is_none() => {
                 Advice::with_step("Another attack still might.", "Search for another", Step::Attack(kills))
             }
             (_, FixState::Sought) => Advice::hint("Testing fixes…"),
-            (_, FixState::Found(fix)) => {
-                Advice::with_step(format!("A tested fix: {}.", fix.description), "Fix it and try again", Step::Fix)
-            }
+            (_, FixState::Found(fix)) => Advice::with_step(
+                format!("A tested fix: {}. {}", fix.description, fix.cost).trim(),
+                "Fix it and try again",
+                Step::Fix,
+            ),
             (_, FixState::Missing) => Advice::with_step(
                 "None of the fixes that were tried prevents it.",
                 "Back to the cluster",
@@ -125,31 +140,32 @@ impl AttackRun {
         }
     }
 
-    /// Replaces the real copies with those of the step that is shown.
-    pub(super) fn show_in(&self, table: &mut Table) {
+    /// Replaces the real cluster with the attacked one. Its verdict stands beside the copies that it has struck.
+    pub(super) fn show_in(&self, table: &mut Table, later: Option<LaterSteps>) {
+        if let Some(session) = self.played_session() {
+            let view = view_without_traffic(session);
+            let messages = view.messages.iter().filter(|message| is_drawn(message)).cloned().collect();
+            *table = Table::new(session, &view, Board::of(session, &view), table.advice.clone(), messages);
+            table.monitor = later.and_then(|later| (later.monitor)(session, &table.board));
+            return;
+        }
         let mut shown = ShownTrials::default();
         match &self.phase {
             Phase::Searching(Progress { done, total }) if *done > 0 => {
                 shown.attack.push(format!("run {done} of {total}"));
             }
-            Phase::Playing { attack, step, .. } => {
-                let steps = &attack.steps[..attack.steps.len().min(step + 1)];
-                let Some(last) = steps.last() else { return };
-                let mut trial = last.trial.clone();
-                if self.is_playing() {
-                    // The verdicts wait for their sentence.
-                    for verdicts in [&mut trial.lost, &mut trial.outdated, &mut trial.surviving] {
-                        verdicts.clear();
-                    }
-                }
+            Phase::Playing { attack, .. } => {
+                let Some(last) = attack.steps.last() else { return };
                 table.board.rows.clone_from(&last.rows);
-                shown.current = Some(trial);
-                shown.attack = (1..).zip(steps).map(|(number, step)| format!("{number}. {}", step.label)).collect();
+                shown.current = Some(last.trial.clone());
+                shown.attack =
+                    (1..).zip(&attack.steps).map(|(number, step)| format!("{number}. {}", step.label)).collect();
             }
             _ => {}
         }
         table.board.failovers.clear();
         table.results.clear();
+        table.monitor.iter_mut().for_each(|monitor| monitor.dots.clear());
         table.show_trials(shown);
     }
 }
@@ -199,7 +215,8 @@ impl FreePlay {
             }
             Finding::Progress(_) => return,
             Finding::Attack(attack, report) => {
-                run.phase = Phase::Playing { attack: Rc::new(attack), shown_ms: 0.0, step: 0 };
+                let playback = Box::new(Playback::new(&self.session, &attack.commands));
+                run.phase = Phase::Playing { attack: Rc::new(attack), playback };
                 run.report = report;
             }
             Finding::Fix(None) => run.fix = FixState::Missing,
@@ -223,7 +240,9 @@ impl FreePlay {
             return Ok(());
         };
         self.apply(self.session.clone(), fix.commands)?;
-        self.attack = Some(AttackRun::new(Order { repeated: Some(attack.commands.clone()), ..order }, Phase::Fixing));
+        let again = AttackRun::new(Order { repeated: Some(attack.commands.clone()), ..order }, Phase::Fixing);
+        let stoppage = attack.stoppage().filter(|_| attack.losses.is_empty());
+        self.attack = Some(AttackRun { saved_service: stoppage.map(|stoppage| stoppage.service.clone()), ..again });
         self.show_jump();
         Ok(())
     }

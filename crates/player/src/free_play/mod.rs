@@ -5,10 +5,12 @@
 
 pub(crate) mod announcer;
 mod attack;
+mod attack_playback;
 pub(crate) mod guide;
 mod motion;
 pub(crate) mod saved;
 pub(crate) mod saver;
+mod stream;
 mod undo;
 
 use replicarium_engine::sim::{OperationId, Span, Time};
@@ -24,12 +26,12 @@ use self::guide::{Guide, LaterSteps, Topic};
 use self::motion::Motion;
 use self::undo::UndoStep;
 use crate::action::{Action, refusal};
-use crate::advice::{Advice, Rescue, Situation};
+use crate::advice::{Advice, Rescue, Situation, Step};
 use crate::board::caption::{claims, is_writing_twice};
 use crate::board::claim::{self, Claim, FileFact};
 use crate::board::row::Status;
 use crate::board::trial::Trial;
-use crate::board::{Board, backup, is_drawn, origin};
+use crate::board::{Board, backup, is_drawn, origin, view_without_traffic};
 use crate::story::{Caption, takeover_time};
 use crate::table::Table;
 use crate::timeline::{JUMPS_LIMIT, Timeline};
@@ -76,6 +78,8 @@ pub(crate) struct FreePlay {
     attack: Option<AttackRun>,
     later: Option<LaterSteps>,
     needs_save: bool,
+    /// The length of the run when it was last shortened, or could not be.
+    events_at_last_try: usize,
 }
 
 impl FreePlay {
@@ -100,6 +104,7 @@ impl FreePlay {
             attack: None,
             later: None,
             needs_save: false,
+            events_at_last_try: 0,
         };
         free_play.show_jump();
         free_play
@@ -122,6 +127,11 @@ impl FreePlay {
         self.announcer.observe(&self.picture);
     }
 
+    /// The time of the run that the table shows. During an attack, that is a copy.
+    pub(crate) fn shown_time(&self) -> Time {
+        self.attack.as_ref().and_then(AttackRun::played_session).unwrap_or(&self.session).now()
+    }
+
     pub(crate) fn timeline(&self) -> Timeline<'_> {
         Timeline { session: &self.session, horizon: self.motion.horizon() }
     }
@@ -137,7 +147,10 @@ impl FreePlay {
     }
 
     pub(crate) fn lacks_later_steps(&self) -> bool {
-        self.progress.guide.needs_later_steps() && self.later.is_none()
+        let board = &self.picture.table.board;
+        let skips_acks = board.write_rules.as_ref().is_some_and(|rules| !rules.waits_for_acks);
+        let is_needed = self.progress.guide.needs_later_steps() || !board.services.is_empty() || skips_acks;
+        is_needed && self.later.is_none()
     }
 
     pub(crate) fn set_later_steps(&mut self, later: LaterSteps) {
@@ -159,7 +172,7 @@ impl FreePlay {
 
     /// Returns whether the picture has changed.
     fn play_trials(&mut self, frame_ms: f64) -> bool {
-        if self.attack.as_mut().is_some_and(|attack| attack.tick(frame_ms)) {
+        if self.attack.as_mut().is_some_and(|attack| attack.tick(&self.picture.table, frame_ms)) {
             self.show_jump();
             return true;
         }
@@ -266,7 +279,7 @@ impl FreePlay {
     }
 
     pub(crate) fn rewind(&mut self) {
-        if self.attack.as_mut().is_some_and(AttackRun::rewind) {
+        if self.attack.as_mut().is_some_and(|attack| attack.rewind(&self.session)) {
             self.announcer.restart();
             return self.show_jump();
         }
@@ -295,9 +308,13 @@ impl FreePlay {
         if self.trial_run.is_some() || self.shows_attack() {
             return self.play_trials(frame_ms);
         }
+        let was_over = self.is_over();
         let has_changed = self.motion.tick(&mut self.session, &self.picture.table, frame_ms);
+        if self.is_streaming() {
+            self.motion.follow(self.session.now());
+        }
         let is_new = has_changed && self.show_change();
-        self.needs_save |= has_changed && self.is_over();
+        self.needs_save |= has_changed && self.is_over() && !was_over;
         self.attack_after_fix() || is_new
     }
 
@@ -321,7 +338,7 @@ impl FreePlay {
     /// Returns whether there is a new picture. A jump is no change within the run, so it doesn't move the run's end.
     fn update_picture(&mut self, is_jump: bool) -> bool {
         let session = &self.session;
-        let view = session.view();
+        let view = view_without_traffic(session);
         let board = Board::of(session, &view);
         let attack = self.attack.as_ref().filter(|attack| attack.is_shown());
         let claims = match (attack, &self.trial_run) {
@@ -330,7 +347,8 @@ impl FreePlay {
             (None, None) => headline(claims(session, &view, &board), self.progress.guide.topic, session, &board),
         };
         let caption = claim::caption(&claims);
-        let new_caption = (caption != self.picture.caption()).then_some(&caption);
+        // A caption that held up the stream would make the visitors' waits look longer than they are.
+        let new_caption = (caption != self.picture.caption() && !board.has_traffic()).then_some(&caption);
         let is_following = session.given() == 0 || is_writing_twice(session, &view);
         if !self.motion.admit(new_caption, is_following) {
             return false;
@@ -346,11 +364,32 @@ impl FreePlay {
         let Progress { guide, loss, rescue } = &mut self.progress;
         let is_lost = |loss: &&Rescue| board.row(&loss.file).is_some_and(|row| row.status == Status::Lost);
         let loss = loss.as_ref().filter(is_lost).filter(|_| !self.undo.is_empty());
-        let situation = Situation { session, view: &view, board: &board, is_at_rest, loss, rescue: rescue.as_ref() };
+        let earlier = self.picture.table.monitor.as_ref().filter(|_| !is_jump);
+        let monitor = self.later.and_then(|later| {
+            let monitor = (later.monitor)(session, &board)?;
+            Some(if attack.is_some() {
+                monitor
+            } else {
+                (later.add_verdicts)(monitor, session, &board, is_at_rest, earlier)
+            })
+        });
+        let situation = Situation {
+            loss,
+            rescue: rescue.as_ref(),
+            can_undo: !self.undo.is_empty(),
+            monitor: monitor.as_ref(),
+            ..Situation::of(session, &view, &board, is_at_rest)
+        };
         guide.observe(&situation, self.later);
         let of_attack = self.attack.as_ref().map(AttackRun::advice);
         let of_trials = of_attack.or_else(|| self.trial_run.as_ref()?.advice(&situation));
-        let mut advice = of_trials.unwrap_or_else(|| situation.advice(|| guide.prompt(&situation, self.later)));
+        let prompt = || guide.prompt(&situation, self.later).or_else(|| (self.later?.advice)(&situation));
+        let mut advice = of_trials.unwrap_or_else(|| situation.advice(prompt));
+        let is_from_link =
+            self.undo.is_empty() && self.redo.is_empty() && session.given() > 0 && guide.topic == Topic::Off;
+        if is_from_link && is_at_rest && advice.offer.is_none() && self.attack.is_none() {
+            advice = Advice::with_step("Can you break this cluster?", "Attack it", Step::Attack(1));
+        }
         // The guide says one thing at a time, and the row shows this risk.
         if guide.topic.number().is_some() && matches!(advice.claims[..], [Claim::File(_, FileFact::Exposed)]) {
             advice = Advice::default();
@@ -359,11 +398,12 @@ impl FreePlay {
         self.needs_save |= guide.topic != self.picture.topic;
 
         let mut table = Table::new(session, &view, board, advice, messages);
+        table.monitor = monitor;
         if let Some(run) = &self.trial_run {
             table.show_trials(run.shown());
         }
         if let Some(attack) = attack {
-            attack.show_in(&mut table);
+            attack.show_in(&mut table, self.later);
         }
         let picture = Picture { claims, table, topic: guide.topic, shown_topic, is_at_rest };
         std::mem::replace(&mut self.picture, picture) != self.picture

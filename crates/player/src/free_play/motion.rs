@@ -19,6 +19,9 @@ const DOUBLING_MS: f64 = 250.0;
 /// A caption holds up a visitor's action for at most this long.
 const READING_MS_LIMIT: f64 = 2_000.0;
 
+/// While visitors come, time passes at this steady rate, unless something needs to be shown more slowly.
+const STREAM_RATE: f64 = 0.1;
+
 /// A write by the visitor that no disk has yet.
 #[derive(Clone, Copy)]
 struct HurriedWrite {
@@ -37,6 +40,8 @@ pub(super) struct Motion {
     is_following: bool,
     /// Whether the run has stopped because its caption is out of date and has not been read yet.
     is_waiting: bool,
+    /// Whether a stream goes on beyond the horizon.
+    is_endless: bool,
 }
 
 impl Motion {
@@ -48,6 +53,7 @@ impl Motion {
             unread_ms: 0.0,
             is_following: false,
             is_waiting: false,
+            is_endless: true,
         }
     }
 
@@ -66,7 +72,17 @@ impl Motion {
 
     pub(super) fn jump(&mut self, now: Time) {
         self.hurried = None;
+        self.follow(now);
+    }
+
+    /// A stream goes on after the cluster has come to rest.
+    pub(super) fn follow(&mut self, now: Time) {
         self.horizon = self.horizon.max(now);
+    }
+
+    pub(super) fn stop_at(&mut self, horizon: Time) {
+        self.is_endless = false;
+        self.horizon = horizon;
     }
 
     /// Something has happened, so more may follow.
@@ -107,6 +123,14 @@ impl Motion {
             return self.unread_ms <= 0.0;
         }
         let now = session.now();
+        let highest_rate = table.rate_for_events(session).min(table.rate_for_messages());
+        if table.board.has_traffic() {
+            let seen = session.events().len();
+            let until = now + span_of(frame_ms * highest_rate.min(STREAM_RATE));
+            session.advance(if self.is_endless { until } else { until.min(self.horizon) });
+            let has_come_to_rest = now < self.horizon && session.now() >= self.horizon;
+            return has_come_to_rest || session.events().skip(seen).iter().any(|event| is_felt(&event));
+        }
         let input = PaceInput {
             now,
             messages: &table.messages,
@@ -117,7 +141,7 @@ impl Motion {
             wait: table.waits.iter().filter_map(|wait| wait.countdown.as_ref()?.draining_length()).min(),
             steady_rate: None,
         };
-        self.pace.limit_rate(table.rate_for_events(session).min(table.rate_for_messages()));
+        self.pace.limit_rate(highest_rate);
         let until = (now + self.pace.step(frame_ms, input)).min(self.horizon);
         let has_changed = advance_to_change(session, until);
         // A lost message fades without any further event.
@@ -162,6 +186,16 @@ fn advance_to_change(session: &mut Session, until: Time) -> bool {
         }
     }
     false
+}
+
+#[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is small and positive")]
+fn span_of(milliseconds: f64) -> Span {
+    Span::from_micros(((milliseconds * 1_000.0) as u64).max(1))
+}
+
+/// Whether the table may show an event while visitors come. Each call's end changes the chart.
+fn is_felt(event: &Event) -> bool {
+    may_show(event) || matches!(event.kind, EventKind::OperationServed { .. } | EventKind::MessageLost { .. })
 }
 
 fn may_show(event: &Event) -> bool {

@@ -22,6 +22,8 @@ use crate::undo::{RedoStack, UndoStack};
 const RUN: &str = "";
 /// The number of the guide's step, or 0, and the number of commands before it.
 const GUIDE: &str = "-guide";
+/// This is added to the number of a step of the website's guide.
+const WEBSITE_OFFSET: usize = 10;
 /// [`UNDO_VERSION`], the progress and the undo stack, in postcard.
 const UNDO: &str = "-undo";
 /// [`UNDO_VERSION`] and the redo stack, in postcard.
@@ -154,7 +156,8 @@ impl Record {
 
     fn guide(&self) -> Option<Guide> {
         let (number, since) = self.guide.as_ref()?.split_once(' ')?;
-        let topic = Topic::STEPS.into_iter().find(|topic| topic.number() == number.parse().ok());
+        let mut topics = Topic::STEPS.into_iter().chain(Topic::WEBSITE_STEPS);
+        let topic = topics.find(|topic| Some(stored_number(*topic)) == number.parse().ok());
         Some(Guide::at(topic.unwrap_or(Topic::Off), since.parse().ok()?))
     }
 
@@ -165,6 +168,10 @@ impl Record {
     fn redo_steps(&self) -> Option<RedoStack<UndoStep>> {
         decode(self.redo.as_ref()?)
     }
+}
+
+fn stored_number(topic: Topic) -> usize {
+    topic.number().map_or(0, |number| if topic.is_of_website() { WEBSITE_OFFSET + number } else { number })
 }
 
 fn encode(steps: &impl Serialize) -> Option<String> {
@@ -225,8 +232,7 @@ impl FreePlay {
             return None;
         }
         let Guide { topic, since, .. } = self.progress.guide;
-        let mut record =
-            Record { guide: Some(format!("{} {since}", topic.number().unwrap_or(0))), ..Record::default() };
+        let mut record = Record { guide: Some(format!("{} {since}", stored_number(topic))), ..Record::default() };
         if !is_untouched(&self.session) || self.can_undo() || self.can_redo() || self.progress.rescue.is_some() {
             record.run = Some(BASE64_STANDARD.encode(source::saved(&self.session)));
             record.undo = encode(&(&self.progress, &self.undo));

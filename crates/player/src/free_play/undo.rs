@@ -96,9 +96,9 @@ impl FreePlay {
     /// Continues with another run. An untouched one begins the guide again.
     pub(crate) fn switch_to(&mut self, next: Session) {
         let guide = match self.progress.guide {
-            _ if is_untouched(&next) => Guide::START,
+            _ if is_untouched(&next) => Guide::start(&next),
             // The last step's test was passed by another cluster.
-            Guide { topic: Topic::Finished, .. } => Guide::default(),
+            Guide { topic: Topic::Finished | Topic::Website(_), .. } => Guide::default(),
             guide => guide,
         };
         if !is_untouched(&self.session) || !is_untouched(&next) || guide.topic != self.progress.guide.topic {
@@ -133,6 +133,23 @@ impl FreePlay {
         self.show_session(session, progress);
         if skips_to_end {
             self.seek_share(1.0);
+        }
+        Ok(())
+    }
+
+    /// Takes back a kill without going back in the guide, whose next task is to prepare for it.
+    pub(crate) fn undo_kill(&mut self) -> Result<(), String> {
+        let guide = self.progress.guide;
+        self.undo(None)?;
+        self.progress.rescue = None;
+        self.set_guide(Guide { since: self.session.given(), ..guide });
+        Ok(())
+    }
+
+    /// Makes the steps of *Undo* independent of the present run, which is about to be replaced.
+    pub(super) fn store_last_step_whole(&mut self) -> Result<(), String> {
+        if let Some(step) = self.undo.newest_first().next() {
+            step.stored = StoredRun::Replaced(source::saved(step.open(&self.session)?));
         }
         Ok(())
     }

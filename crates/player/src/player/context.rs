@@ -14,6 +14,8 @@ pub(crate) const SPEEDS: [Speed; 3] = [
     Speed { label: "Fast", factor: 4.0 },
 ];
 const NORMAL_SPEED: usize = 1;
+/// A stream pauses after this time without a press, so that a forgotten tab costs no power.
+const IDLE_MS_LIMIT: f64 = 120_000.0;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Playback {
@@ -43,6 +45,8 @@ pub(super) struct Context {
     pub(super) reduces_motion: bool,
     pub(super) notice: Option<String>,
     pub(super) effects: Vec<Effect>,
+    /// How long a stream has run since the visitor last pressed something.
+    pub(super) idle_ms: f64,
 }
 
 impl Context {
@@ -53,12 +57,21 @@ impl Context {
             is_announced: options.is_in_page(),
             speed: NORMAL_SPEED,
         };
-        Self { options, playback, reduces_motion, notice: None, effects: Vec::new() }
+        Self { options, playback, reduces_motion, notice: None, effects: Vec::new(), idle_ms: 0.0 }
     }
 
     pub(super) fn show_notice(&mut self, text: String) {
         self.notice = Some(text);
         self.effects.push(Effect::StartNoticeTimer);
+    }
+
+    pub(super) fn pause_if_idle(&mut self, frame_ms: f64) {
+        self.idle_ms += frame_ms;
+        if self.idle_ms >= IDLE_MS_LIMIT {
+            self.playback.is_playing = false;
+            self.notice = Some("The visitors are paused after two idle minutes. Press Play to go on.".to_owned());
+            self.effects.push(Effect::Draw);
+        }
     }
 
     pub(super) fn report(&mut self, report: Report) {

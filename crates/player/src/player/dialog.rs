@@ -28,6 +28,7 @@ pub(crate) enum Sheet {
     /// A new backup would drop these files, which no server has.
     Replace(Vec<String>),
     Recap,
+    WebsiteRecap,
     /// The action has a caption.
     Undo(Option<Rescue>),
     /// The message would end a story's run, in which the visitor has written these files.
@@ -63,7 +64,7 @@ impl Sheet {
                 Control::new("leave-cancel", "Stay here", Message::Close),
                 Control::new("leave-confirm", "Leave anyway", Message::Confirm),
             ],
-            Self::Recap => vec![
+            Self::Recap | Self::WebsiteRecap => vec![
                 Control::new("guide-search", "Try to break it", SearchMessage::Begin),
                 Control::new("guide-demo", "Make a demo", Message::MakeDemo),
             ],

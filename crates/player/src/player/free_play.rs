@@ -12,11 +12,15 @@ use super::response::{Outcome, Response};
 use super::task::Task;
 use crate::action::Action;
 use crate::advice::{Rescue, Step};
+use crate::board::origin::is_website;
 use crate::free_play::FreePlay;
-use crate::source::Source;
+use crate::source::{Source, loaded_stories};
 
 /// The answer to a control that only an earlier picture had.
 pub(super) const OUTDATED: &str = "The cluster has just changed, so nothing was done. Look again, and choose anew.";
+
+const SHORTENED: &str =
+    "The run had grown long, so the page forgot the earlier visitors. Your design and files are the same.";
 
 /// The buttons below the table.
 pub(crate) fn toolbar() -> [Control; 3] {
@@ -55,11 +59,23 @@ pub(super) fn update(free_play: &mut FreePlay, message: FreePlayMessage) -> Outc
 pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context: &mut Context) -> Outcome {
     match message {
         RunMessage::Frame(frame_ms) => {
+            let was_fleeting = free_play.picture().table.advice.is_fleeting;
             let has_changed = free_play.tick(frame_ms * context.playback.speed_factor());
-            context.effects.extend((has_changed || free_play.is_over()).then_some(Effect::Draw));
+            if free_play.picture().table.advice.is_fleeting && !was_fleeting {
+                context.playback.is_playing = false;
+            }
+            if free_play.shorten_if_long() {
+                context.show_notice(SHORTENED.to_owned());
+                context.effects.push(Effect::Draw);
+            }
+            let has_ended = free_play.is_over() && !free_play.is_streaming();
+            context.effects.extend((has_changed || has_ended).then_some(Effect::Draw));
+            if free_play.is_streaming() {
+                context.pause_if_idle(frame_ms);
+            }
         }
         RunMessage::Play(is_playing) => {
-            if is_playing && free_play.is_over() {
+            if is_playing && free_play.is_over() && !free_play.is_streaming() {
                 free_play.rewind();
             }
             context.playback.set_playing(is_playing);
@@ -79,6 +95,9 @@ pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context:
         }
         RunMessage::Undo => return undo(free_play, None),
         RunMessage::Redo => free_play.redo()?,
+        RunMessage::Replay if is_website(free_play.session()) => {
+            return Ok(Response::Rerun((loaded_stories()?.website)()?));
+        }
         RunMessage::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
     }
     Ok(Response::Nothing)
@@ -104,6 +123,8 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
         Step::Give(command) => act(free_play, Action::Give(command)),
         Step::WriteTwice(file) => free_play.write_twice(&file).map(|()| Response::Acted),
         Step::Rescue(rescue) => undo(free_play, Some(rescue)),
+        Step::UndoKill if free_play.is_last_action_captioned() => undo(free_play, None),
+        Step::UndoKill => free_play.undo_kill().map(|()| Response::Acted),
         Step::BackToNow => {
             free_play.seek_share(1.0);
             Ok(Response::Nothing)
@@ -125,8 +146,9 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
             Ok(Response::Nothing)
         }
         Step::Recap => {
+            let sheet = if free_play.picture().topic.is_of_website() { Sheet::WebsiteRecap } else { Sheet::Recap };
             free_play.skip_guide();
-            Ok(Response::Show(Dialog::Sheet(Sheet::Recap)))
+            Ok(Response::Show(Dialog::Sheet(sheet)))
         }
     }
 }

@@ -133,6 +133,7 @@ impl Player {
     pub(crate) fn awaits_tasks(&self) -> bool {
         let is_needed = self.awaited.is_some()
             || matches!(self.dialog, Some(Dialog::Sheet(_)))
+            || self.mode.table().is_some_and(|table| !table.board.services.is_empty())
             || self.mode.free_play().is_some_and(FreePlay::lacks_later_steps);
         is_needed && self.environment.tasks.is_none()
     }
@@ -173,12 +174,13 @@ impl Player {
         }
         if matches!(
             message,
-            Message::Run(RunMessage::Act(_) | RunMessage::Undo | RunMessage::Redo)
+            Message::Run(RunMessage::Act(_) | RunMessage::Undo | RunMessage::Redo | RunMessage::Play(true))
                 | Message::Request(Request::Give(_))
                 | Message::FreePlay(FreePlayMessage::Follow(_))
                 | Message::BackUp
         ) {
             self.context.notice = None;
+            self.context.idle_ms = 0.0;
         }
         let outcome = self.ask_or_handle(message);
         self.respond(outcome);
@@ -401,7 +403,7 @@ impl Player {
             (Sheet::Undo(rescue), Mode::FreePlay(free_play)) => free_play.undo(rescue).map(|()| Response::Nothing),
             (Sheet::Undo(_), _) => self.update_story(StoryMessage::UndoAnyway),
             (Sheet::Leave { message, .. }, _) => self.handle(*message),
-            (Sheet::Recap, _) => Ok(Response::Nothing),
+            (Sheet::Recap | Sheet::WebsiteRecap, _) => Ok(Response::Nothing),
         }
     }
 

@@ -58,6 +58,9 @@ impl Mode {
 
     /// Whether nothing is left to see.
     pub(crate) fn is_over(&self) -> bool {
-        self.free_play().map_or_else(|| self.story().is_none_or(Story::is_over), FreePlay::is_over)
+        self.free_play().map_or_else(
+            || self.story().is_none_or(Story::is_over),
+            |free_play| free_play.is_over() && !free_play.is_streaming(),
+        )
     }
 }

@@ -60,7 +60,7 @@ impl Player {
             session.seek(end);
             session.advance(end);
         }
-        let guide = if is_new { Guide::START } else { Guide::default() };
+        let guide = if is_new { Guide::start(&session) } else { Guide::default() };
         self.mode = Mode::FreePlay(if let Mode::FreePlay(mut free_play) = before {
             free_play.switch_to(session);
             free_play

@@ -1,4 +1,4 @@
-//! Searches for a way to lose a write in the cluster on the screen, and for a fix. The visitor's run stays as it is.
+//! Searches for a way to lose a write or stop a service in the cluster on the screen, and for a fix. The visitor's run stays as it is.
 
 use std::collections::VecDeque;
 
@@ -10,15 +10,18 @@ use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_session::analysis::write_probe::refuses_writes;
 use replicarium_session::analysis::{
-    Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult, SearchSettings,
+    Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult, SearchSettings, ServiceRemedy,
 };
 
+use super::cost;
 use super::replay::{Replay, commands_of};
 use super::report::Report;
 use super::verdict;
 use crate::action::SERVERS_LIMIT;
+use crate::advice::service::NOT_TRIED;
 use crate::board::Board;
-use crate::board::trial::{AttackStep, Fix, Loss};
+use crate::board::service::{noun, title};
+use crate::board::trial::{AttackStep, Fix, Loss, Stoppage};
 use crate::story::{in_plain_words, short_name};
 
 const SCHEDULES: u64 = 1_000;
@@ -42,6 +45,12 @@ pub(crate) struct Attack {
     /// There is at least one.
     pub(crate) steps: Vec<AttackStep>,
     pub(crate) losses: Vec<Loss>,
+}
+
+impl Attack {
+    pub(crate) fn stoppage(&self) -> Option<&Stoppage> {
+        self.steps.last()?.trial.stoppage.as_ref()
+    }
 }
 
 /// What an attacker has just found out.
@@ -97,6 +106,7 @@ enum Phase {
     Searching(Box<Search>),
     Repeating(Vec<TimedCommand>),
     Fixing(Box<RemedySearch>),
+    FixingService(String, Vec<TimedCommand>),
     Ended,
 }
 
@@ -136,8 +146,9 @@ impl Attacker for Work {
                     self.phase = Phase::Fixing(fixes);
                     waiting
                 }
-                None => Finding::Fix(fixes.remedy().map(tested_fix)),
+                None => Finding::Fix(fixes.remedy().map(|remedy| self.tested_fix(remedy))),
             },
+            Phase::FixingService(service, attack) => Finding::Fix(self.fix_service(&service, attack)),
             Phase::Ended => return None,
         })
     }
@@ -149,33 +160,64 @@ fn refusal(sentence: String) -> Finding {
     Finding::Nothing { sentence, can_kill_more: false, report: None }
 }
 
-fn tested_fix(remedy: &SearchRemedy) -> (Fix, String) {
-    let fix = Fix { description: remedy.instruction().to_owned(), commands: remedy.commands().to_vec() };
-    let runs = counted(remedy.coverage.schedules, "other run");
-    let file = listed(&remedy.coverage.files.iter().map(|file| short_name(file)).collect::<Vec<_>>());
-    let tested = format!(
-        "The fix is to {}. With it, the same attack loses nothing, and {file} lost no write in {runs}.",
-        fix.description
-    );
-    (fix, tested)
-}
-
 impl Work {
+    fn fix(&self, description: &str, commands: &[Command]) -> Fix {
+        Fix {
+            description: description.to_owned(),
+            commands: commands.to_vec(),
+            cost: cost::of_fix(&self.session, commands),
+        }
+    }
+
+    fn tested_fix(&self, remedy: &SearchRemedy) -> (Fix, String) {
+        let fix = self.fix(remedy.instruction(), remedy.commands());
+        let runs = counted(remedy.coverage.schedules, "other run");
+        let file = listed(&remedy.coverage.files.iter().map(|file| short_name(file)).collect::<Vec<_>>());
+        let tested = format!(
+            "The fix is to {}. With it, the same attack loses nothing, and {file} lost no write in {runs}.",
+            fix.description
+        );
+        (fix, tested)
+    }
+
+    fn fix_service(&self, service: &str, attack: Vec<TimedCommand>) -> Option<(Fix, String)> {
+        let remedy = ServiceRemedy::find(&self.session, service, attack, SERVERS_LIMIT)?;
+        let fix = self.fix(&remedy.instruction, &remedy.commands);
+        let tested = format!(
+            "The fix is to {}. With it, {} survives the same attack, and any one kill. {NOT_TRIED}",
+            fix.description,
+            noun(service)
+        );
+        Some((fix, tested))
+    }
+
+    /// What the kills have shown about the services, if none has stopped one.
+    fn services_sentence(&self) -> String {
+        let world = self.session.world();
+        match world.service_names().find(|name| world.lasting_service_trouble(name).is_some()) {
+            Some(name) => format!(" {} is in trouble even without an attack.", title(name)),
+            None => match world.service_names().map(noun).collect::<Vec<_>>()[..] {
+                [] => String::new(),
+                ref names => format!(" Those kills alone don't stop {}. {NOT_TRIED}", listed(names)),
+            },
+        }
+    }
+
     fn try_kills(&mut self, servers: &[ServerId]) -> Option<Finding> {
         let kill = |server: &ServerId| TimedCommand { at: Time::ZERO, command: Command::Kill { server: *server } };
         let commands: Vec<TimedCommand> = servers.iter().map(kill).collect();
         let replay = Replay::of(&commands, &self.session);
         let files: Vec<String> = replay.losses.iter().map(|loss| short_name(&loss.file)).collect();
-        if files.is_empty() {
-            return None;
-        }
+        let killed = listed(servers);
+        let summary = if files.is_empty() {
+            let Stoppage { service, is_overload } = replay.stoppage()?;
+            format!("Killing {killed} {} {}.", if *is_overload { "overloads" } else { "stops" }, noun(service))
+        } else {
+            format!("Killing {killed} destroys every disk that has an acknowledged write to {}.", listed(&files))
+        };
         let report = Report {
-            summary: Some(format!(
-                "Killing {} destroys every disk that has an acknowledged write to {}.",
-                listed(servers),
-                listed(&files)
-            )),
-            coverage: "The search first tries kills alone, the fewest first. It stops at the first loss.".to_owned(),
+            summary: Some(summary),
+            coverage: "The search first tries kills alone, the fewest first. It stops at the first harm.".to_owned(),
             ..Report::default()
         };
         Some(self.found(commands, replay, Some(report)))
@@ -204,7 +246,7 @@ impl Work {
                 Some(row) => format!("But {} takes no writes now, so that says little.", short_name(&row.name)),
                 None => "That is no proof.".to_owned(),
             };
-            let sentence = format!("{} {caveat}", what_was_tried(result));
+            let sentence = format!("{}{} {caveat}", what_was_tried(result), self.services_sentence());
             let can_kill_more = blocked.is_none() && verdict::next_level(result).is_some();
             return Finding::Nothing { sentence, can_kill_more, report: Some(report) };
         };
@@ -232,6 +274,8 @@ impl Work {
             let fixes =
                 RemedySearch::in_running_cluster(&self.session, commands.clone(), files, settings, SERVERS_LIMIT);
             self.phase = fixes.map_or(Phase::Ended, |fixes| Phase::Fixing(Box::new(fixes)));
+        } else if let Some(stoppage) = steps.last().and_then(|last| last.trial.stoppage.as_ref()) {
+            self.phase = Phase::FixingService(stoppage.service.clone(), commands.clone());
         }
         Finding::Attack(Attack { commands, steps, losses }, report)
     }
@@ -247,5 +291,5 @@ fn what_was_tried(result: &SearchResult) -> String {
         1 => "any one kill".to_owned(),
         count => format!("any {count} kills at once"),
     };
-    format!("No write was lost to {kills}, or in {runs} with crashes, network faults and kills.")
+    format!("No write was lost to {kills}, or in {runs} with stopped servers, cut wires and kills.")
 }

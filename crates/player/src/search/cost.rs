@@ -6,11 +6,17 @@
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::Span;
-use replicarium_engine::world::World;
+use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, World};
 use replicarium_session::Session;
 use replicarium_session::analysis::write_probe::{refuses_writes, timed_write};
 
+use crate::board::Board;
+use crate::board::service::Service;
+
+/// Long enough for new servers to get their copies.
+const SETTLING: Span = Span::from_millis(2_000);
 /// The number of files that are measured. Each gets `WRITES` writes.
 const FILES: usize = 6;
 const WRITES: u64 = 5;
@@ -46,6 +52,41 @@ impl Cost {
         let latencies = measured.iter().filter_map(|row| latency(&mut world, &row.name));
         Self { copies, latency: range(latencies, " ms"), refusal }
     }
+}
+
+/// What the commands of a fix cost, as a sentence. It is empty if nothing that is measured gets worse.
+pub(super) fn of_fix(before: &Session, commands: &[Command]) -> String {
+    let mut after = before.clone();
+    if commands.iter().any(|command| after.apply(command.clone()).is_err()) {
+        return String::new();
+    }
+    after.advance(after.now() + SETTLING);
+    let (old, new) = (Board::now(before), Board::now(&after));
+    let more = |noun: &str, count: fn(&Board) -> usize| {
+        let added = count(&new).checked_sub(count(&old)).filter(|added| *added > 0)?;
+        Some(format!("{added} more {}", if added == 1 { noun.to_owned() } else { plural(noun) }))
+    };
+    let parts = [
+        more("server", |board| board.columns.iter().filter(|column| column.is_running()).count()),
+        more("instance", |board| board.services.iter().map(Service::ready).sum()),
+        more("copy", |board| board.files().map(|row| row.contents().count()).sum()),
+    ];
+    let parts: Vec<String> = parts.into_iter().flatten().collect();
+    let price = (!parts.is_empty()).then(|| format!("It costs {}.", listed(&parts)));
+    let has_rule = commands.iter().any(|command| matches!(command, Command::SetPolicy { .. }));
+    let refusal = fewest_down_for_refusal(&after.copy_of_world()).filter(|_| has_rule);
+    let refusal = refusal.map(|down| format!("Writes fail with {} down.", counted(down as u64, "server")));
+    [price, refusal].into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+fn plural(noun: &str) -> String {
+    noun.strip_suffix('y').map_or_else(|| format!("{noun}s"), |stem| format!("{stem}ies"))
+}
+
+fn fewest_down_for_refusal(world: &World) -> Option<usize> {
+    let mut rows = world.ledger().rows;
+    rows.retain(|row| row.verdict.is_intact() && row.verdict != Verdict::Deleted);
+    (0..=DOWN_LIMIT).find(|down| rows.iter().take(FILES).any(|row| refuses_writes(world, row, *down)))
 }
 
 /// The mean write latency in milliseconds, or `None` if a write fails.

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, Time};
+use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, Direction, OutcomeView};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::analysis::Counterexample;
@@ -13,7 +14,7 @@ use replicarium_stage::words::shortened;
 
 use crate::board::Board;
 use crate::board::row::{CellState, Row};
-use crate::board::trial::{AttackStep, Loss, Trial};
+use crate::board::trial::{AttackStep, Loss, Stoppage, Trial};
 use crate::story::short_name;
 
 /// The time after the last command in which a loss would have shown.
@@ -51,11 +52,14 @@ impl Replay {
             };
             writes.push(operation.filter(|_| matches!(*timed.command.plain(), Command::Write { .. })));
             note_fault(&mut trial, &timed.command);
+            if index + 1 == commands.len() {
+                trial.stoppage = stoppage(real, &session);
+            }
             let end = commands.get(index + 1).map_or(timed.at + SETTLING, |next| next.at);
             session.advance(real.now() + end.since(Time::ZERO));
             rows = with_copies(&rows, &session, &trial);
             replay.steps.push(AttackStep {
-                label: label(&timed.command),
+                label: label(&timed.command, &board),
                 unacknowledged_on: None,
                 rows: rows.clone(),
                 trial: trial.clone(),
@@ -78,6 +82,10 @@ impl Replay {
         replay
     }
 
+    pub(super) fn stoppage(&self) -> Option<&Stoppage> {
+        self.steps.last()?.trial.stoppage.as_ref()
+    }
+
     /// Gives the last step its verdicts.
     fn judge(&mut self, board: &Board, real: &Session, after: &Session) {
         let Some(AttackStep { trial, .. }) = self.steps.last_mut() else { return };
@@ -97,13 +105,27 @@ impl Replay {
     }
 }
 
+/// A service that is worse off after the attack than before it.
+fn stoppage(real: &Session, after: &Session) -> Option<Stoppage> {
+    after.world().service_names().find_map(|name| {
+        let verdict = |session: &Session| session.world().lasting_service_trouble(name).map(|trouble| trouble.verdict);
+        let now = verdict(after).filter(|now| Some(*now) > verdict(real))?;
+        Some(Stoppage { service: name.to_owned(), is_overload: now == ServiceVerdict::Overloaded })
+    })
+}
+
+/// The search writes texts, which say nothing about a picture.
+fn is_text(row: &Row) -> bool {
+    row.contents().all(|content| short_text(content).is_some())
+}
+
 fn loss_of(row: &Row, is_gone: bool, real: &Session, after: &Session) -> Option<Loss> {
     let earlier = real.lost_writes(row.file);
     let lost = after.lost_writes(row.file).into_iter().rfind(|lost| !earlier.contains(lost))?;
     let content = after.written_by(lost.operation);
     Some(Loss {
         file: row.name.clone(),
-        text: content.and_then(short_text).map(|text| shortened(&text, TEXT_CHARACTERS)),
+        text: content.filter(|_| is_text(row)).and_then(short_text).map(|text| shortened(&text, TEXT_CHARACTERS)),
         is_whole_file: is_gone,
         is_in_backup: content.is_some() && content == row.backup.as_ref(),
     })
@@ -115,7 +137,8 @@ fn with_copies(rows: &[Rc<Row>], session: &Session, trial: &Trial) -> Vec<Rc<Row
     let in_trial = |file: FileId| board.rows.iter().find(|row| row.file == file);
     let updated = |row: &Rc<Row>| {
         let Some(changed) = in_trial(row.file) else { return Rc::clone(row) };
-        let mut row = Row { recent: changed.recent.clone(), ..Row::clone(row) };
+        let mut row =
+            Row { recent: changed.recent.clone(), primary: changed.primary.or(row.primary), ..Row::clone(row) };
         for cell in row.cells.iter_mut().filter(|cell| !trial.killed.contains(&cell.server)) {
             let other = changed.cells.iter().find(|other| other.server == cell.server);
             let is_copy = |state: &CellState| matches!(state, CellState::Copy { .. });
@@ -147,11 +170,26 @@ fn note_fault(trial: &mut Trial, command: &Command) {
     }
 }
 
-const CRASHED: &str = "if crashed";
+const CRASHED: &str = "if stopped";
 const CUT_OFF: &str = "if cut off";
 
-fn label(command: &Command) -> String {
+/// It uses only words that the guides have taught.
+fn label(command: &Command, board: &Board) -> String {
     match &*command.plain() {
+        Command::Write { file, .. } if board.row(file).is_some_and(|row| !is_text(row)) => {
+            format!("write a new version of {}", short_name(file))
+        }
+        Command::Crash { server } | Command::CrashProcess { server } => format!("stop {server}, which keeps its disk"),
+        Command::Pause { server } => format!("freeze {server}"),
+        Command::Resume { server } => format!("let {server} go on"),
+        Command::HealAll => "mend every wire".to_owned(),
+        Command::CutLink { first: NodeId::Server(server), second: NodeId::Coordinator(_) }
+        | Command::CutLink { first: NodeId::Coordinator(_), second: NodeId::Server(server) } => {
+            format!("make {server} seem dead, although it runs")
+        }
+        Command::Partition { side, .. } if matches!(side[..], [NodeId::Coordinator(_)]) => {
+            "cut off the coordinator, which notices failures".to_owned()
+        }
         Command::Write { file, content, .. } if short_text(content).is_some() => {
             format!("write “{}” to {}", short_text(content).unwrap_or_default(), short_name(file))
         }

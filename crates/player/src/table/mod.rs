@@ -12,7 +12,7 @@ mod subject;
 mod tests;
 
 use replicarium_engine::sim::{FileId, NodeId};
-use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, MessageView, View};
+use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, MessageView, OperationKind, View};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
@@ -23,29 +23,30 @@ use crate::advice::Advice;
 pub use crate::advice::Rescue;
 use crate::board::acks::AckPanel;
 use crate::board::caption::{claims, receivers};
+use crate::board::monitor::Monitor;
 use crate::board::origin::{self, given, has_workload};
 use crate::board::result::ClientResult;
 use crate::board::row::Row;
 use crate::board::transfer::Transfer;
 use crate::board::trial::ShownTrials;
 use crate::board::wait::Wait;
-use crate::board::{Board, claim};
+use crate::board::{Board, claim, view_without_traffic};
 use crate::run::Run;
 use crate::story::Caption;
 
 /// The table has room for so many servers.
 pub const SERVERS_LIMIT: usize = 12;
-/// The table has room for so many files, deleted ones included.
+/// The table has room for so many files and services, deleted files included.
 pub const FILES_LIMIT: usize = 50;
 /// Further messages would only cover these.
 const MESSAGES_LIMIT: usize = 32;
 /// With more transfers than this, their labels would cover each other.
 const LABELS_LIMIT: usize = 7;
 
-/// Whether the table can show a cluster. It has no place for services.
+/// Whether the table can show a cluster.
 #[must_use]
 pub fn has_room(view: &View) -> bool {
-    view.servers.len() <= SERVERS_LIMIT && view.ledger.rows.len() <= FILES_LIMIT && view.services.is_empty()
+    view.servers.len() <= SERVERS_LIMIT && view.ledger.rows.len() + view.services.len() <= FILES_LIMIT
 }
 
 /// Whether this is the front page's scenario, perhaps with other settings.
@@ -66,6 +67,8 @@ pub(crate) struct Table {
     /// The results that stand beside the client.
     pub(crate) results: Vec<ClientResult>,
     pub(crate) trials: ShownTrials,
+    /// None without a service, and until the code for services has arrived.
+    pub(crate) monitor: Option<Monitor>,
     /// The backup's age in whole seconds.
     pub(crate) backup_age: Option<u64>,
     /// The row that has to be in sight.
@@ -124,6 +127,7 @@ impl Table {
             waits,
             results,
             trials,
+            monitor: None,
             backup_age,
             watched,
             actions: session.given(),
@@ -137,6 +141,11 @@ impl Table {
             trials.current.as_ref().and_then(|trial| self.board.row(trial.lost.first().or(trial.outdated.first())?));
         self.watched = lost.map(|row| row.file);
         self.trials = trials;
+    }
+
+    /// The messages of the services' traffic.
+    pub(crate) fn dots(&self) -> &[Transfer] {
+        self.monitor.as_ref().map_or(&[], |monitor| &monitor.dots)
     }
 
     /// Whether the transfers show what they carry. If not, they are small marks.
@@ -163,7 +172,7 @@ impl Overview {
     /// The same, with the advice that needs *Undo*.
     #[must_use]
     pub fn with_undo(session: &Session, undo: &UndoState) -> Self {
-        let view = session.view();
+        let view = view_without_traffic(session);
         let messages = drawn(&view.messages).cloned().collect();
         let is_as_on_front_page = is_as_on_front_page(session);
         let board = if is_as_on_front_page { Board::of(session, &view) } else { board::of(session, &view) };
@@ -174,6 +183,11 @@ impl Overview {
         };
         let advice = advice::of(session, &view, &board, undo, is_as_on_front_page);
         let mut table = Table::new(session, &view, board, advice, messages);
+        table.monitor = Monitor::of(session, &table.board);
+        if table.monitor.is_some() {
+            // With each message of the traffic, the table is out of date.
+            table.messages = drawn(&session.messages()).cloned().collect();
+        }
         table.legend = legend::of(&table.board, session.description()).filter(|_| !is_as_on_front_page);
         table.watched = followed_file(session, &table.board).or(table.watched);
         Self { caption, table }
@@ -246,6 +260,11 @@ fn is_as_on_front_page(session: &Session) -> bool {
         | Command::Backup { action: BackupAction::Snapshot, .. }
         | Command::Restore { .. }
         | Command::RestoreFile { .. }
+        | Command::AddService { .. }
+        | Command::RemoveService { .. }
+        | Command::SetInstances { .. }
+        | Command::SetService { .. }
+        | Command::SetTraffic { .. }
         | Command::HealAll => true,
         _ => false,
     };
@@ -258,8 +277,14 @@ pub fn summary(session: &Session) -> String {
     let servers = replicarium_engine::text::counted(session.world().servers().count() as u64, "server");
     let mut names: Vec<String> =
         session.world().files().map(|file| crate::story::short_name(session.file_name(file))).collect();
+    // A write may not have reached a server yet.
+    for operation in session.view().operations.iter().filter(|operation| operation.kind == OperationKind::Write) {
+        let name = crate::story::short_name(&operation.name);
+        names.extend((!names.contains(&name)).then_some(name));
+    }
     // The visitor's own files are the newest.
     names.reverse();
+    names.splice(..0, session.world().service_names().map(crate::board::service::noun));
     if names.is_empty() { servers } else { format!("{servers} with {}", named_first(&names)) }
 }
 

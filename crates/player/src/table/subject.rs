@@ -29,6 +29,7 @@ pub fn needs_stage(session: &Session) -> bool {
     };
     let detail = Detail::for_story(session);
     session.description().layout() != Layout::Fan
+        || replicarium_stage::scene::is_service(&session.view())
         || detail.zones
         || detail.coordinator
         || scenario.settings.clients.len() > 1

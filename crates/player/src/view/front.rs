@@ -34,6 +34,8 @@ use crate::source::{STORIES, Source};
 use crate::table::is_table_story;
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
+const WEBSITE_ROUTE: &str = "#/website";
+const WEBSITE_TITLE: &str = "Keep a website up. See what its visitors get.";
 pub(crate) const BUTTONS: [Button; 11] = [
     Button::Write,
     Button::Add,
@@ -126,6 +128,9 @@ fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Result<Source,
     }
     if fragment.starts_with("#/view/") {
         return STORIES.get().map(|_| Ok(Source::Link(fragment.to_owned())));
+    }
+    if fragment == WEBSITE_ROUTE {
+        return STORIES.get().map(|stories| (stories.website)());
     }
     let scenario = match fragment.strip_prefix("#/example/") {
         Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
@@ -309,7 +314,8 @@ impl Front {
     }
 
     fn offer(&self, ctx: &Context<Self>) -> Option<Html> {
-        let is_shown = self.has_offer && self.fragment.is_empty() && self.examples.is_none();
+        let is_shown =
+            self.has_offer && ["", WEBSITE_ROUTE].contains(&self.fragment.as_str()) && self.examples.is_none();
         self.saved_run.as_ref().filter(|_| is_shown)?.offer(ctx.link().callback(|()| Message::Adopted))
     }
 
@@ -326,6 +332,7 @@ impl Front {
             _ if self.examples.is_some() => "Examples",
             Some(scenario) => &scenario.title,
             None if address::is_route(&self.fragment) => database::TITLE,
+            None if self.fragment == WEBSITE_ROUTE => WEBSITE_TITLE,
             None => self.story_title.as_deref().unwrap_or(TAGLINE),
         }
     }

@@ -14,6 +14,7 @@ static FIRST: [&str; 3] = [
         include_str!("file.css"),
         include_str!("board/board.css"),
         include_str!("board/traffic.css"),
+        include_str!("board/services.css"),
         include_str!("free_play.css"),
         include_str!("steps.css"),
     ),

@@ -55,6 +55,8 @@ pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
         request: Some(&handlers.request),
         backup: Some(&handlers.backup),
         is_locked: Some(&handlers.is_locked),
+        services: Some(board::SERVICE_VIEWS),
+        adds_website: true,
         ..board::Controls::default()
     };
     let advice = &overview.table.advice;

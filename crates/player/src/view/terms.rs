@@ -12,7 +12,7 @@ struct Term {
 }
 
 /// The first download has only these entries of the glossary.
-const TERMS: [Term; 8] = [
+const TERMS: [Term; 10] = [
     Term {
         words: "ack",
         is_main: true,
@@ -22,6 +22,16 @@ const TERMS: [Term; 8] = [
         words: "backup",
         is_main: true,
         meaning: "A copy of the data from an earlier time, which later updates do not change.",
+    },
+    Term {
+        words: "consistency",
+        is_main: true,
+        meaning: "Agreement among reads: once one has returned a write, no later one returns something older.",
+    },
+    Term {
+        words: "instance",
+        is_main: false,
+        meaning: "One running copy of a service, such as a website. It keeps no data, so another can replace it.",
     },
     Term {
         words: "failover",

@@ -24,7 +24,7 @@ pub use compare::{
     Comparison, Contender, Contrast, Favours, FirstDifference, Happening, Judgement, Landmark, Measure, Mood,
     OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
 };
-pub use remedy::{RemedyChange, SettingValue};
+pub use remedy::{RemedyChange, ServiceRemedy, SettingValue};
 pub use search::{
     Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure,
     DatabaseRemedy, DatabaseRow, DatabaseSearch, RemedySearch, Search, SearchError, SearchFault, SearchGoal,

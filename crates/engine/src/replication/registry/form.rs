@@ -22,6 +22,22 @@ fn names() -> Vec<&'static str> {
     Policy::own_names().chain(ControlForm::names()).collect()
 }
 
+impl Policy {
+    /// The names of the settings that differ from another policy's, and that a running cluster can change.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn changed_names(&self, other: &Self) -> Vec<&'static str> {
+        if self == other {
+            return Vec::new();
+        }
+        let mut names = names();
+        names.retain(|name| self.change(name) != other.change(name));
+        names.sort_unstable();
+        names.dedup();
+        names
+    }
+}
+
 impl PolicyForm {
     /// The policy that it describes. Omitted settings have their defaults.
     #[must_use]

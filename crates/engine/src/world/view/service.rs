@@ -50,6 +50,8 @@ pub struct CallView {
     pub server: Option<ServerId>,
     /// The read that the instance made for it.
     pub read: Option<OperationId>,
+    /// When that read began.
+    pub read_started: Option<Time>,
     /// The file that it returned.
     pub copy: Option<Copy>,
     /// Whether that lacks a write that was acknowledged before the read began.
@@ -83,7 +85,7 @@ impl Viewer<'_> {
             .operations()
             .get(id)
             .filter(|call| call.kind == OperationKind::Call)
-            .map(|call| call_view(id, call))
+            .map(|call| self.call_view(id, call))
     }
 
     pub fn traffic(&self, service: FileId) -> Vec<CallView> {
@@ -92,19 +94,20 @@ impl Viewer<'_> {
             .operations()
             .iter()
             .filter(|(_, call)| call.source == Source::Traffic && call.file == service);
-        calls.map(|(id, call)| call_view(id, call)).collect()
+        calls.map(|(id, call)| self.call_view(id, call)).collect()
     }
-}
 
-fn call_view(id: OperationId, call: &Operation) -> CallView {
-    let trail = call.call.as_deref().cloned().unwrap_or_default();
-    CallView {
-        id,
-        started: call.started,
-        ended: call.ended.clone(),
-        server: trail.answered_by,
-        read: trail.read,
-        copy: trail.copy,
-        is_stale: trail.is_stale,
+    fn call_view(&self, id: OperationId, call: &Operation) -> CallView {
+        let trail = call.call.as_deref().cloned().unwrap_or_default();
+        CallView {
+            id,
+            started: call.started,
+            ended: call.ended.clone(),
+            server: trail.answered_by,
+            read: trail.read,
+            read_started: trail.read.and_then(|read| Some(self.requests.operations().get(read)?.started)),
+            copy: trail.copy,
+            is_stale: trail.is_stale,
+        }
     }
 }

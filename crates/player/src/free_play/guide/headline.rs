@@ -3,14 +3,18 @@
 use replicarium_engine::world::{Command, OperationKind};
 use replicarium_session::Session;
 
-use super::Topic;
+use super::{Topic, WebsiteStep};
 use crate::board::Board;
 use crate::board::claim::{Claim, ClusterFact, FileFact, RequestFact, ServerFact};
 use crate::board::origin::given;
 use crate::board::row::Row;
+use crate::board::service_claim::ServiceFact;
 
 /// Chooses among the claims of free play. No bad news is left out.
 pub(crate) fn headline(mut claims: Vec<Claim>, topic: Topic, session: &Session, board: &Board) -> Vec<Claim> {
+    if topic.is_of_website() {
+        return of_website(claims, topic, session);
+    }
     if topic.number().is_none() {
         return claims;
     }
@@ -20,6 +24,21 @@ pub(crate) fn headline(mut claims: Vec<Claim>, topic: Topic, session: &Session, 
         claims.retain(|claim| !matches!(claim, Claim::Server(_, ServerFact::Killed)));
     }
     [named(claims.into_iter().min_by_key(rank), topic, session, board), bad_news].concat()
+}
+
+/// Where the instances run is plain from the table, unless a kill has just left that open.
+fn of_website(mut claims: Vec<Claim>, topic: Topic, session: &Session) -> Vec<Claim> {
+    let is_after_fault = given(session).next_back().is_some_and(Command::is_fault);
+    claims.retain(|claim| match claim {
+        Claim::OfService(_, ServiceFact::Runs { .. }) => {
+            is_after_fault && topic != Topic::Website(WebsiteStep::Consistency)
+        }
+        Claim::OfService(..)
+        | Claim::Request(.., RequestFact::Pending)
+        | Claim::Cluster(ClusterFact::WaitsForAcks(_)) => true,
+        other => other.is_bad_news(),
+    });
+    claims
 }
 
 /// A claim in the words of the guide's step.

@@ -1,16 +1,24 @@
-//! The steps after the first failover.
+//! The steps after the first failover, and all that services need.
 
 use replicarium_engine::world::{Command, EventKind};
 
-use super::{Guide, LaterSteps, Topic, is_settled, sample, stored};
+use super::{Guide, LaterSteps, Topic, is_settled, sample, stored, website, without_acks};
 use crate::advice::{Advice, Situation, Step};
 use crate::board::backup::RestorePreview;
 use crate::board::column::ServerState;
+use crate::board::monitor::Monitor;
 use crate::board::origin::given;
 use crate::board::request::ADD_SERVER;
-use crate::board::row::Row;
+use crate::board::row::{Cell, CellState, Flaw, Row};
 
-pub(crate) const STEPS: LaterSteps = LaterSteps { prompt, is_done };
+pub(crate) const STEPS: LaterSteps = LaterSteps {
+    prompt,
+    is_done,
+    shows_problem: website::shows_problem,
+    advice: |now| without_acks::advice(now).or_else(|| now.service_advice()),
+    monitor: Monitor::of,
+    add_verdicts: Monitor::with_verdicts,
+};
 
 fn is_done(guide: &Guide, now: &Situation<'_>) -> bool {
     match guide.topic {
@@ -19,12 +27,13 @@ fn is_done(guide: &Guide, now: &Situation<'_>) -> bool {
                 && now.board.columns.iter().all(|column| column.state != ServerState::Killed);
             (has_new_server(guide, now) || is_full) && stored(now).all(|row| is_settled(row, now))
         }
-        Topic::Acks => guide.has_seen_queue && !now.has_requests(),
+        Topic::Acks => guide.has_seen_problem && !now.has_requests(),
         Topic::Backups => guide.commands(now).first().is_some_and(|first| {
             let mut since = now.session.events().incidents().iter().rev().take_while(|event| event.at >= first.at);
             since.any(|event| matches!(event.kind, EventKind::RestoreFinished { .. }))
         }),
         Topic::Finished => !guide.commands(now).is_empty(),
+        Topic::Website(step) => website::is_done(step, guide, now),
         _ => false,
     }
 }
@@ -34,10 +43,9 @@ fn has_new_server(guide: &Guide, now: &Situation<'_>) -> bool {
 }
 
 fn prompt(guide: &Guide, now: &Situation<'_>) -> Advice {
-    if now.has_requests() {
-        return Advice::default();
-    }
     match guide.topic {
+        _ if now.has_requests() => Advice::default(),
+        Topic::Website(step) => website::prompt(step, guide, now),
         Topic::Repair if has_new_server(guide, now) => Advice::default(),
         Topic::Repair => now.saved_file().into_iter().fold(add_a_server(now), Advice::after_claim),
         Topic::Acks => with_sample(now, write_twice),
@@ -76,6 +84,11 @@ fn write_twice(sample: &Row, now: &Situation<'_>) -> Advice {
 }
 
 fn make_a_mistake(sample: &Row, now: &Situation<'_>) -> Advice {
+    // Without acks, a write ends before the copies have it.
+    let is_stale = |cell: &Cell| matches!(cell.state, CellState::Copy { flaw: Some(Flaw::Stale), .. });
+    if !now.is_at_rest && sample.cells.iter().any(is_stale) {
+        return Advice::default();
+    }
     let name = &sample.name;
     // With an older backup, the restore would also undo the visitor's own writes.
     let is_backup_current = !RestorePreview::of(now.view, now.board, None).undoes_writes()

@@ -1,4 +1,4 @@
-//! The six steps of a first visit. The guide only knows its step: each prompt follows from the present state, so it stays
+//! The six steps of a first visit, and those of the website. A guide only knows its step: each prompt follows from the present state, so it stays
 //! true and possible whatever the visitor does in between.
 
 pub(super) mod headline;
@@ -6,14 +6,20 @@ pub(crate) mod later;
 pub(crate) mod pairs;
 pub(crate) mod sample;
 pub(super) mod trial_run;
+mod website;
+mod without_acks;
 
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
+use replicarium_session::Session;
 use serde::{Deserialize, Serialize};
 
 use crate::advice::{Advice, Situation};
+use crate::board::Board;
 use crate::board::caption::{is_writing_twice, receivers};
 use crate::board::column::Column;
+use crate::board::monitor::Monitor;
+use crate::board::origin::is_website;
 use crate::board::row::{Row, Status};
 use crate::story::short_name;
 
@@ -28,15 +34,44 @@ pub(crate) enum Topic {
     /// Until the visitor's next action, the page says where to continue.
     Finished,
     Off,
+    Website(WebsiteStep),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum WebsiteStep {
+    OneInstance,
+    Failover,
+    SharedLoad,
+    SpareCapacity,
+    Consistency,
+    SinglePoints,
+    Finished,
 }
 
 impl Topic {
+    pub(crate) const WEBSITE_STEPS: [Self; 6] = [
+        Self::Website(WebsiteStep::OneInstance),
+        Self::Website(WebsiteStep::Failover),
+        Self::Website(WebsiteStep::SharedLoad),
+        Self::Website(WebsiteStep::SpareCapacity),
+        Self::Website(WebsiteStep::Consistency),
+        Self::Website(WebsiteStep::SinglePoints),
+    ];
     pub(crate) const STEPS: [Self; 6] =
         [Self::FirstLoss, Self::Failover, Self::Repair, Self::Acks, Self::Backups, Self::Challenge];
 
+    pub(crate) fn is_of_website(self) -> bool {
+        matches!(self, Self::Website(_))
+    }
+
+    /// The steps of its guide.
+    pub(crate) fn steps(self) -> [Self; 6] {
+        if self.is_of_website() { Self::WEBSITE_STEPS } else { Self::STEPS }
+    }
+
     /// Its number, from 1. None if the guide is over.
     pub(crate) fn number(self) -> Option<usize> {
-        Self::STEPS.iter().position(|step| *step == self).map(|index| index + 1)
+        self.steps().iter().position(|step| *step == self).map(|index| index + 1)
     }
 
     /// "2 of 6: Failover". None if the guide is over.
@@ -47,17 +82,22 @@ impl Topic {
     fn title(self) -> &'static str {
         match self {
             Self::FirstLoss => "One copy",
-            Self::Failover => "Failover",
+            Self::Failover | Self::Website(WebsiteStep::Failover) => "Failover",
             Self::Repair => "Repair",
             Self::Acks => "Replication",
             Self::Backups => "Backups",
-            Self::Challenge => "Your turn",
-            Self::Finished | Self::Off => "",
+            Self::Challenge | Self::Website(WebsiteStep::SinglePoints) => "Your turn",
+            Self::Website(WebsiteStep::OneInstance) => "One instance",
+            Self::Website(WebsiteStep::SharedLoad) => "Speed",
+            Self::Website(WebsiteStep::SpareCapacity) => "Capacity",
+            Self::Website(WebsiteStep::Consistency) => "Consistency",
+            Self::Finished | Self::Off | Self::Website(WebsiteStep::Finished) => "",
         }
     }
 
     fn next(self) -> Self {
-        self.number().map_or(Self::Off, |number| Self::STEPS.get(number).copied().unwrap_or(Self::Finished))
+        let finished = if self.is_of_website() { Self::Website(WebsiteStep::Finished) } else { Self::Finished };
+        self.number().map_or(Self::Off, |number| self.steps().get(number).copied().unwrap_or(finished))
     }
 }
 
@@ -66,6 +106,11 @@ impl Topic {
 pub(crate) struct LaterSteps {
     prompt: fn(&Guide, &Situation<'_>) -> Advice,
     is_done: fn(&Guide, &Situation<'_>) -> bool,
+    shows_problem: fn(WebsiteStep, &Situation<'_>) -> bool,
+    /// The advice about services and settings, while no guide is shown.
+    pub(super) advice: fn(&Situation<'_>) -> Option<Advice>,
+    pub(super) monitor: fn(&Session, &Board) -> Option<Monitor>,
+    pub(super) add_verdicts: fn(Monitor, &Session, &Board, bool, Option<&Monitor>) -> Monitor,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,7 +118,8 @@ pub(crate) struct Guide {
     pub(crate) topic: Topic,
     /// How many commands came before this step.
     pub(crate) since: usize,
-    has_seen_queue: bool,
+    /// Whether the run has shown what the step is about, such as an update that has to wait.
+    pub(super) has_seen_problem: bool,
 }
 
 impl Default for Guide {
@@ -83,14 +129,17 @@ impl Default for Guide {
 }
 
 impl Guide {
-    pub(crate) const START: Self = Self::at(Topic::FirstLoss, 0);
+    /// The first step of the guide that goes with a new run.
+    pub(crate) fn start(session: &Session) -> Self {
+        Self::at(if is_website(session) { Topic::WEBSITE_STEPS[0] } else { Topic::FirstLoss }, 0)
+    }
 
     pub(crate) const fn at(topic: Topic, since: usize) -> Self {
-        Self { topic, since, has_seen_queue: false }
+        Self { topic, since, has_seen_problem: false }
     }
 
     pub(crate) fn needs_later_steps(self) -> bool {
-        (Topic::Repair..Topic::Off).contains(&self.topic)
+        self.topic >= Topic::Repair && self.topic != Topic::Off
     }
 
     /// Moves on if the run shows the step's result.
@@ -99,8 +148,10 @@ impl Guide {
             return;
         }
         self.since = self.since.min(now.session.given());
-        self.has_seen_queue |=
-            is_writing_twice(now.session, now.view) && now.board.columns.iter().any(|column| column.has_queue);
+        self.has_seen_problem |= match self.topic {
+            Topic::Website(step) => later.is_some_and(|later| (later.shows_problem)(step, now)),
+            _ => is_writing_twice(now.session, now.view) && now.board.columns.iter().any(|column| column.has_queue),
+        };
         let is_done = match self.topic {
             // A visitor who has left no single copy need not destroy the cluster to see a loss.
             Topic::FirstLoss => {

@@ -5,9 +5,8 @@ use replicarium_engine::world::{Command, Placement};
 
 use crate::advice::{Advice, Situation};
 use crate::board::origin::given;
-use crate::board::row::{Row, Status};
+use crate::board::row::{Row, SAMPLE_TEXT, Status};
 
-const FIRST_TEXT: &str = "Meet at 7\n";
 const LATER_TEXTS: [&str; 2] = ["Meet at 8\n", "Meet at 9\n"];
 
 /// The front page opens with the first. The others take its place once the visitor has changed or lost it.
@@ -24,8 +23,15 @@ pub(crate) fn two_writes(file: &str) -> [Command; 2] {
     LATER_TEXTS.map(|text| write(file, text, Placement::EveryServer))
 }
 
+/// A write that changes the sample's text.
+pub(super) fn change(row: &Row) -> Command {
+    let [first, second] = LATER_TEXTS;
+    let has_first = row.contents().any(|content| content.bytes() == first.as_bytes());
+    write(&row.name, if has_first { second } else { first }, Placement::EveryServer)
+}
+
 pub(crate) fn is_sample_text(content: &Content) -> bool {
-    LATER_TEXTS.iter().chain([&FIRST_TEXT]).any(|text| content.bytes() == text.as_bytes())
+    LATER_TEXTS.iter().chain([&SAMPLE_TEXT]).any(|text| content.bytes() == text.as_bytes())
 }
 
 /// The sample, if the cluster has one.
@@ -42,7 +48,7 @@ pub(super) fn row<'a>(now: &Situation<'a>) -> Option<&'a Row> {
 /// Offers to write a new sample.
 pub(super) fn create(now: &Situation<'_>) -> Advice {
     let name = names(now).find(|name| now.board.row(name).is_none()).unwrap_or_default();
-    let command = write(&name, FIRST_TEXT, Placement::EveryServer.adjustable());
+    let command = write(&name, SAMPLE_TEXT, Placement::EveryServer.adjustable());
     let reason = "This step needs a sample file.";
     match now.board.limit(&command) {
         Some(limit) => Advice::hint(format!("{reason} {limit}")),

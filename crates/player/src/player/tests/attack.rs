@@ -43,7 +43,7 @@ fn an_attack_names_the_lost_contents_changes_nothing_and_fails_after_its_fix() {
 
     assert_eq!(
         visitor.advice().text,
-        "A tested fix: keep 3 copies of draft.txt and refuse writes with fewer than 2 servers in sync."
+        "A tested fix: keep 3 copies of draft.txt and refuse a write that fewer than 2 servers can store. It costs 2 more copies. Writes fail with 2 servers down."
     );
     visitor.accept("Fix it and try again");
     assert_eq!(

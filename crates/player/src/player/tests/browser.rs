@@ -12,11 +12,13 @@ use crate::free_play::saver::Database;
 pub(super) struct Tab {
     pub(super) texts: BTreeMap<String, String>,
     pub(super) quota: usize,
+    /// Whether its address is that of the website.
+    pub(super) is_website: bool,
 }
 
 impl Default for Tab {
     fn default() -> Self {
-        Self { texts: BTreeMap::new(), quota: 5 << 20 }
+        Self { texts: BTreeMap::new(), quota: 5 << 20, is_website: false }
     }
 }
 

@@ -66,6 +66,8 @@ fn of_table(request: Request) -> Control {
     let id = match request {
         Request::Give(Command::AddServer { .. }) => "add",
         Request::Give(Command::SetCopies { .. }) | Request::Explain(_) => "copies",
+        Request::Give(Command::SetPolicy { .. }) => "rule",
+        Request::Give(ref command) if command.service().is_some() => "service",
         Request::Give(_) => "server",
         Request::OpenCopy(..) => "copy",
         Request::OpenMenu(_) => "menu",

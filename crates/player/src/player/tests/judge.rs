@@ -155,6 +155,7 @@ impl<'a> Judge<'a> {
             Claim::Files(names, fate) => names.iter().all(|name| self.has_fate(name, *fate)),
             Claim::Request(name, kind, fact) => self.of_request(name, *kind, fact),
             Claim::Cluster(fact) => self.of_cluster(fact),
+            Claim::OfService(name, fact) => super::judge_services::holds(self.session, name, fact),
             // They are about a copy of the world.
             Claim::Attack(_) => true,
         }
@@ -243,6 +244,7 @@ impl<'a> Judge<'a> {
             (RequestFact::Pending, OutcomeView::Pending)
             | (RequestFact::Acknowledged, OutcomeView::Ok { .. })
             | (RequestFact::TimedOut, OutcomeView::Unknown) => true,
+            (RequestFact::Took(span), OutcomeView::Ok { .. }) => operation.ended == Some(operation.started + *span),
             (RequestFact::NoServerAnswers, OutcomeView::Pending) => self.leader(name).is_none(),
             (RequestFact::Returned(claimed), OutcomeView::Ok { content, .. }) => claimed == content,
             (RequestFact::Deleted { has_backup }, OutcomeView::Ok { .. }) => {
@@ -293,6 +295,7 @@ impl<'a> Judge<'a> {
                 files.iter().all(|name| missing.iter().any(|file| self.session.file_name(*file) == name))
             }
             ClusterFact::Restoring => recovery.is_some_and(|last| last.finished.is_none() && last.failure.is_none()),
+            ClusterFact::WaitsForAcks(waits) => (self.view.policy.acks_needed(2) > 0) == *waits,
             ClusterFact::RestoreFailed => recovery.is_some_and(|last| last.failure.is_some()),
             ClusterFact::Restored(only) => {
                 names().filter(|name| only.as_ref().is_none_or(|only| only == *name)).all(|name| {

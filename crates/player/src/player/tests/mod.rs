@@ -5,6 +5,7 @@ mod browser;
 mod controls;
 mod guide;
 mod judge;
+mod judge_services;
 mod lost_work;
 mod own_files;
 mod picture;
@@ -12,6 +13,7 @@ mod random;
 mod saved;
 mod table;
 mod visitor;
+mod website;
 
 use replicarium_engine::sim::ServerId;
 

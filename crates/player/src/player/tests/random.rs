@@ -16,6 +16,7 @@ use replicarium_stage::geometry::Point;
 
 use super::controls::{Entry, on_screen};
 use super::judge::check_page;
+use super::judge_services::check_marks;
 use super::own_files::{MARK, OwnFiles};
 use super::visitor::{FRAME_MS, LOADED, Visitor};
 use crate::action::Action;
@@ -135,8 +136,12 @@ impl Checked {
     fn follow_advice(&mut self, goal: Topic) -> Result<(), String> {
         for _ in 0..PROMPTS_LIMIT {
             self.skip_to_end()?;
+            let table = &self.visitor.free_play().picture().table;
+            check_marks(self.visitor.session(), table).map_err(|error| self.explain(&error))?;
             let advice = self.visitor.advice().clone();
-            if self.visitor.topic() >= goal && !advice.is_remedy {
+            let has_arrived =
+                self.visitor.topic().number().is_none_or(|step| goal.number().is_some_and(|goal| step >= goal));
+            if has_arrived && !advice.is_remedy {
                 return Ok(());
             }
             let message = match (advice.offer, advice.meant) {
@@ -167,14 +172,17 @@ impl Checked {
     fn follow_attack(&mut self) -> Result<(), String> {
         self.visitor.send(SearchMessage::Begin);
         self.watch(20, 30.0 * FRAME_MS)?;
+        self.skip_to_end()?;
         if self.visitor.advice().offer.as_ref().is_none_or(|offer| offer.step != Step::Fix) {
             return Ok(());
         }
         self.obey(Message::FreePlay(FreePlayMessage::Follow(Step::Fix)))?;
         self.press(Message::Run(RunMessage::Seek(1.0)))?;
         self.skip_to_end()?;
-        let has_survived =
-            matches!(self.visitor.free_play().picture().claims[..], [Claim::Attack(AttackFact::Survived { .. })]);
+        let has_survived = matches!(
+            self.visitor.free_play().picture().claims[..],
+            [Claim::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp(_)), ..]
+        );
         if has_survived { Ok(()) } else { Err(self.explain("the fix doesn't work")) }
     }
 
@@ -374,7 +382,7 @@ impl RandomVisitor {
     }
 
     fn visit(&mut self, first: Topic) -> Result<(), String> {
-        if first != Topic::FirstLoss {
+        if first.number() != Some(1) {
             self.tab.follow_advice(first)?;
         }
         let mut finished_from = Vec::new();
@@ -399,15 +407,17 @@ impl RandomVisitor {
     }
 }
 
-/// The seed also says at which step the visitor begins to stray.
+/// The seed also says on which page and at which step the visitor begins to stray.
 fn visit(seed: usize) -> Result<BTreeSet<&'static str>, String> {
+    let (page, steps) =
+        if seed % 4 == 3 { (Visitor::at_website(), Topic::WEBSITE_STEPS) } else { (Visitor::guided(), Topic::STEPS) };
     let mut visitor = RandomVisitor {
-        tab: Checked { visitor: Visitor::guided(), own_files: OwnFiles::default() },
+        tab: Checked { visitor: page, own_files: OwnFiles::default() },
         random: Pcg64::seed_from_u64(seed as u64),
         guard: ClickGuard::default(),
         pressed: BTreeSet::new(),
     };
-    let first = Topic::STEPS.get(seed % 7).copied().unwrap_or(Topic::Finished);
+    let first = steps.get(seed % 7).copied().unwrap_or(Topic::Finished);
     let result =
         catch_unwind(AssertUnwindSafe(|| visitor.visit(first))).unwrap_or_else(|_| Err("the page panics".to_owned()));
     result.map(|()| visitor.pressed).map_err(|error| format!("seed {seed}: {error}"))
@@ -420,11 +430,11 @@ fn whatever_the_visitor_presses_the_page_is_true_keeps_their_files_and_leads_to_
     if let Some(seed) = number("REPLICARIUM_SEED") {
         return visit(seed).map_or_else(|error| panic!("{error}"), drop);
     }
-    let usual = if std::env::var_os("REPLICARIUM_DEEP").is_some() { 400 } else { 21 };
+    let usual = if std::env::var_os("REPLICARIUM_DEEP").is_some() { 400 } else { 28 };
     let results = parallel::map(0..number("REPLICARIUM_SEEDS").unwrap_or(usual), visit);
     let failures: Vec<String> = results.iter().filter_map(|result| result.clone().err()).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     let pressed: BTreeSet<&str> = results.into_iter().flatten().flatten().collect();
-    let main = "offer server add copies Crash Promote Remove file-write file-delete picture search attack-end back-up restore-confirm undo redo timeline reload saved-open saved-discard";
+    let main = "offer server add copies service rule Crash Promote Remove file-write file-delete picture search attack-end back-up restore-confirm undo redo timeline reload saved-open saved-discard";
     assert!(main.split(' ').all(|id| pressed.contains(id)), "{pressed:?}");
 }

@@ -58,6 +58,10 @@ impl Visitor {
         Self::open(Tab::default(), LOADED)
     }
 
+    pub(super) fn at_website() -> Self {
+        Self::open(Tab { is_website: true, ..Tab::default() }, LOADED)
+    }
+
     pub(super) fn after_opening() -> Self {
         let mut visitor = Self::guided();
         visitor.send(FreePlayMessage::SkipGuide);
@@ -84,7 +88,12 @@ impl Visitor {
     fn start(tab: Tab, disk: Rc<Disk>, saver: Saver, environment: Environment) -> Self {
         assert!(finish(STORIES.load()).is_ok());
         let record = Record::clone(&saver.record());
-        let source = record.run().map_or_else(|| Source::of(Arc::new(Scenario::free_play())), Source::Saved);
+        let first = if tab.is_website {
+            (STORIES.get().unwrap().website)().unwrap()
+        } else {
+            Source::of(Arc::new(Scenario::free_play()))
+        };
+        let source = record.run().map_or(first, Source::Saved);
         let options = Options { is_front: true, has_usual_buttons: true, ..Options::in_page(source, BUTTONS.to_vec()) };
         let mut visitor =
             Self { player: Player::new(options, record, environment), tab, disk, saver, saved_stories: Vec::new() };

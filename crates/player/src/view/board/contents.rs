@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::board::payload::Payload;
 
 /// The narrowest cell wraps a text of this length instead of cutting it.
-const WRAPPED_CHARACTERS: usize = 10;
+const WRAPPED_CHARACTERS: usize = 14;
 
 /// The class with a file's colour.
 pub(super) fn hue(file: FileId) -> String {

@@ -5,6 +5,7 @@ use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 use crate::board::request::Request;
+use crate::table::Table;
 
 /// What a visitor asks of the backup's column.
 #[derive(Clone, Copy, Debug)]
@@ -23,6 +24,13 @@ pub(in crate::view) struct OfferedButton {
     pub(in crate::view) onclick: Callback<MouseEvent>,
 }
 
+/// What draws services. The front page downloads it on demand.
+#[derive(Clone, Copy)]
+pub(in crate::view) struct ServiceViews {
+    pub(super) rows: fn(&Table, Controls<'_>) -> Html,
+    pub(super) visitors: fn(&Table, Controls<'_>) -> Html,
+}
+
 /// By default, a table can only be read.
 #[derive(Clone, Copy, Default)]
 pub(in crate::view) struct Controls<'a> {
@@ -31,6 +39,9 @@ pub(in crate::view) struct Controls<'a> {
     pub(in crate::view) backup: Option<&'a Callback<BackupRequest>>,
     pub(in crate::view) offered: &'a [OfferedButton],
     pub(in crate::view) is_locked: Option<&'a Callback<Command, bool>>,
+    pub(in crate::view) services: Option<ServiceViews>,
+    pub(in crate::view) adds_website: bool,
+    pub(in crate::view) sets_write_rules: bool,
 }
 
 impl Controls<'_> {

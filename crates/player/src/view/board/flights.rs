@@ -46,14 +46,20 @@ pub(super) fn draw(table: &Table) -> Html {
         };
         html! { <div {class}>if has_label { { chip(payload, recent) }<small class="board-arrow">{ arrow }</small> } else { { mark(payload) } }</div> }
     };
-    html! { <div class="board-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div> }
+    let dot = |dot: &Transfer| html! { <i class={classes!((dot.payload == Payload::Ok).then_some("is-answer"), dot.is_doomed.then_some("is-doomed"))} /> };
+    html! {
+        <>
+            <div class="board-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div>
+            if table.monitor.is_some() { <div class="board-calls" aria-hidden="true">{ for table.dots().iter().map(dot) }</div> }
+        </>
+    }
 }
 
 /// Moves the transfers to where they are now. This runs in every frame, so it bypasses Yew.
 pub(crate) fn move_all(sheet: &Element, table: &Table, now: Time) {
     // A story's strip of requests stands above the table.
     progress::advance(&sheet.closest(".player").ok().flatten().unwrap_or_else(|| sheet.clone()), now);
-    if table.transfers.is_empty() {
+    if table.transfers.is_empty() && table.dots().is_empty() {
         return;
     }
     let Some(layout) = Layout::of(sheet, &table.board) else { return };
@@ -74,7 +80,9 @@ pub(crate) fn move_all(sheet: &Element, table: &Table, now: Time) {
         stack(&mut labels);
     }
     // Percentages stay right in a scaled slide, and nearly so when a paused table is resized.
-    for (element, Label { centre, .. }) in elements.iter().zip(labels) {
+    let dots = all(sheet, ".board-calls > *");
+    let of_dots = dots.iter().zip(table.dots().iter().map(|dot| layout.position(dot, flown_share(dot, now))));
+    for (element, centre) in elements.iter().zip(labels.iter().map(|label| label.centre)).chain(of_dots) {
         let x = 100.0 * (centre.x - layout.sheet.left()) / layout.sheet.width();
         let y = 100.0 * (centre.y - layout.sheet.top()) / layout.sheet.height();
         placed::set(element, "inset", &format!("{y:.2}% auto auto {x:.2}%"));
@@ -113,7 +121,7 @@ impl<'a> Layout<'a> {
             lanes: part(".board-lanes")?,
             rows_top: part(".board-top")?.bottom(),
             rows_bottom: sheet.parent_element()?.get_bounding_client_rect().bottom(),
-            cells: all(sheet, ".board-file + .board-place"),
+            cells: all(sheet, ":not(.board-service) > .board-file + .board-place"),
             roles: all(sheet, ".board-role"),
             ack_panels: all(sheet, ".board-acks").iter().map(Label::of).collect(),
         })

@@ -14,7 +14,7 @@ pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Html {
         <div class="board-head" role="row">
             <div class="board-corner">
                 <span class="unseen" role="columnheader">{ "File" }</span>
-                if table.board.is_adjustable() { <small class="board-wanted" role="columnheader">{ "copies wanted" }</small> }
+                if table.board.is_adjustable() { <small class="board-wanted" role="columnheader">{ if table.board.services.is_empty() { "copies wanted" } else { "wanted" } }</small> }
             </div>
             <>{ for servers }</>
             { backup_head(table, controls.backup) }
@@ -41,6 +41,10 @@ pub(super) fn column_class(table: &Table, column: &Column) -> Option<&'static st
     }
 }
 
+pub(super) fn mark_class(table: &Table, column: &Column) -> Option<&'static str> {
+    table.monitor.as_ref()?.mark(column.id).map(|_| "is-marked")
+}
+
 fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let board = &table.board;
     let server = column.id;
@@ -52,7 +56,12 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let awaits_badge = table.transfers.iter().any(|one| one.is_badge() && one.to == Place::Server(server));
     let role_class = classes!("board-role", has_badge.then_some("board-badge"), awaits_badge.then_some("is-vacant"));
     let button = main_button(table, column, controls);
-    let class = classes!("board-server", column_class(table, column), column.is_narrow.then_some("is-narrow"));
+    let class = classes!(
+        "board-server",
+        column_class(table, column),
+        mark_class(table, column),
+        column.is_narrow.then_some("is-narrow")
+    );
     html! {
         <div key={server.0} class={classes!("board-place", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" tabindex={button.is_none().then_some("-1")}>
             <div {class} data-testid={format!("server-{server}")} data-status={status} data-role={role}>
@@ -92,7 +101,7 @@ fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Optio
     let age = table.backup_age?;
     let delay = table.board.backup_delay;
     let state = match delay {
-        _ if table.trials.current.is_some() => "ignored".to_owned(),
+        _ if table.trials.current.is_some() => "untouched".to_owned(),
         Some(_) => "delayed".to_owned(),
         None => format!("{age} s old"),
     };

@@ -1,11 +1,13 @@
 //! The arcs above the servers. Lengths are percentages of that space, so they need no measuring.
 
+use std::collections::BTreeSet;
+
 use replicarium_stage::geometry::Point;
 use yew::prelude::*;
 
 use super::{notes, results};
-use crate::board::Board;
 use crate::board::transfer::Place;
+use crate::board::{self, Board};
 use crate::table::Table;
 
 const CLIENT: Point = Point { x: 0.0, y: 18.0 };
@@ -97,12 +99,16 @@ pub(super) fn draw(table: &Table) -> Html {
     if let Some(trials) = notes::trials(table) {
         return html! { <div class="board-lanes" aria-hidden="true">{ trials }</div> };
     }
-    let usual = board.lanes.clone().unwrap_or_else(|| board.lanes_of_rows());
-    let in_use = transfers.iter().filter(|one| !one.is_badge()).map(|one| [one.from, one.to]);
+    let mut usual = board.lanes.clone().unwrap_or_else(|| board.lanes_of_rows());
+    // The wires from the visitors lead only to where their calls go.
+    usual.retain(|ends| !board.has_traffic() || !ends.contains(&board::CLIENT));
+    usual.extend(board.lanes_of_services());
+    let in_use = transfers.iter().chain(table.dots()).filter(|one| !one.is_badge()).map(|one| [one.from, one.to]);
     let queues = table.waits.iter().filter_map(|wait| wait.queue.as_ref());
     let serving = queues.filter(|queue| queue.has_request()).map(|queue| [Place::Client, Place::Server(queue.server)]);
     let ends = usual.into_iter().map(|ends| ends.map(Place::from)).chain(in_use).chain(serving);
-    let d: String = ends.map(|[one, other]| Lane::between(board, one, other).path()).collect();
+    let paths: BTreeSet<String> = ends.map(|[one, other]| Lane::between(board, one, other).path()).collect();
+    let d: String = paths.into_iter().collect();
     let is_waiting = board.failovers.iter().any(|failover| failover.successor().is_none());
     let answering = table.results.iter().flat_map(|result| &result.outcome.read_from);
     let answered: String =
@@ -113,7 +119,7 @@ pub(super) fn draw(table: &Table) -> Html {
                 <path {d} vector-effect="non-scaling-stroke" />
                 if !answered.is_empty() { <path class="board-answered" d={answered} vector-effect="non-scaling-stroke" /> }
             </svg>
-            <div class="board-client"><b>{ "Client" }</b>if is_waiting { <small>{ "has to wait" }</small> }</div>
+            <div class="board-client"><b>{ if board.has_traffic() { "Visitors" } else { "Client" } }</b>if is_waiting { <small>{ "has to wait" }</small> }</div>
             <div class="board-results">{ for table.results.iter().map(|result| results::draw(result, table)) }</div>
             <div class="board-notes">{ for board.columns.iter().map(|column| notes::above(column.id, table)) }</div>
         </div>

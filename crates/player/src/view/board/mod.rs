@@ -14,17 +14,20 @@ mod notes;
 mod results;
 mod row;
 mod row_props;
+mod service_row;
+mod visitors;
 
 use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 pub use self::controls::BackupRequest;
-pub(super) use self::controls::{Controls, OfferedButton};
+pub(super) use self::controls::{Controls, OfferedButton, ServiceViews};
 use self::grid::Grid;
 use self::row::FileRow;
 use crate::advice::{Advice, Offer, Step};
 use crate::board::request::{ADD_SERVER, Request};
 use crate::board::transfer::Place;
+use crate::board::write_rules::{ChangedRule, WriteRules};
 use crate::table::Table;
 use crate::view::verbatim::verbatim;
 
@@ -35,12 +38,14 @@ const MEANT: &str = "is-meant";
 /// The type of the data in a drag of a copy.
 pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
 
+pub(super) const SERVICE_VIEWS: ServiceViews = ServiceViews { rows: service_row::rows, visitors: visitors::draw };
+
 pub(super) fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     let board = &table.board;
     let has_count = board.is_adjustable();
     let has_backup_column = table.backup_age.is_some();
-    let files = board.shown_rows().count();
-    let frames = board.columns.iter().map(|column| html! { <div class={classes!(head::column_class(table, column), column.is_highlighted.then_some("is-highlighted"))} /> });
+    let files = board.services.len() + board.shown_rows().count();
+    let frames = board.columns.iter().map(|column| html! { <div class={classes!(head::column_class(table, column), head::mark_class(table, column), column.is_highlighted.then_some("is-highlighted"))} /> });
     let frames = frames.chain(has_backup_column.then(|| html! { <div class="is-backup" /> }));
     let roles = board.has_roles_in_cells().then_some(board.roles);
     let meant = table.advice.meant.as_ref();
@@ -57,23 +62,26 @@ pub(super) fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Htm
     });
     html! {
         <>
+            <>{ controls.services.map(|views| (views.visitors)(table, controls)) }</>
             <Grid class={classes!("board", (!has_count).then_some("fixed-copies"), table.is_client_highlighted.then_some("highlights-client"))} columns={lanes::widths(board)} rows={files}>
                 <div class="board-sheet" ref={root}>
                     <div class="board-top">{ lanes::draw(table) }{ head::draw(table, controls) }</div>
                     <div class="board-body">
                         <div class="board-frames">{ for frames }</div>
-                        <div class="board-rows">{ for rows }</div>
+                        <div class="board-rows"><>{ controls.services.map(|views| (views.rows)(table, controls)) }</><>{ for rows }</></div>
                     </div>
                     { flights::draw(table) }
                 </div>
             </Grid>
             <p class="unseen" data-testid="above-table">{ results::in_words(table) }</p>
-            { controls.request.map(|request| foot(table, request, controls.lock(&ADD_SERVER))) }
+            { controls.request.map(|request| foot(table, request, controls)) }
         </>
     }
 }
 
-fn foot(table: &Table, request: &Callback<Request>, lock: Option<&'static str>) -> Html {
+fn foot(table: &Table, request: &Callback<Request>, controls: Controls<'_>) -> Html {
+    let lock = controls.lock(&ADD_SERVER);
+    let website = table.board.new_website().filter(|_| controls.adds_website);
     let is_short = table.board.shown_rows().count() <= FEW_FILES;
     let warnings = table.board.warnings();
     // A long list scrolls.
@@ -84,8 +92,28 @@ fn foot(table: &Table, request: &Callback<Request>, lock: Option<&'static str>) 
         <div class="board-foot">
             <p class={classes!("board-warnings", is_short.then_some("unseen"))} {tabindex} data-testid="warnings">{ verbatim(&warnings) }</p>
             if let Some(legend) = table.legend.clone() { <p class="board-legend" data-testid="table-legend">{ legend }</p> }
+            <>{ table.board.write_rules.as_ref().filter(|_| controls.sets_write_rules).map(|rules| write_rules(rules, request)) }</>
+            if let Some(add) = website {
+                <button type="button" class="board-add add-website" aria-disabled={controls.lock(&add)} data-testid="add-website" onclick={request.reform(move |_| Request::Give(add.clone()))}>{ "Add a website" }</button>
+            }
             <button type="button" class={classes!("board-add", is_offered.then_some("is-offered"))} aria-disabled={lock} data-testid="add" {onclick}>{ "Add a server" }</button>
         </div>
+    }
+}
+
+fn write_rules(rules: &WriteRules, request: &Callback<Request>) -> Html {
+    let gives = |command: &Command| {
+        let command = command.clone();
+        request.reform(move |_| Request::Give(command.clone()))
+    };
+    let changed = |ChangedRule { label, reset }: &ChangedRule| {
+        html! { <button type="button" class="board-setting" aria-label={format!("Drop the rule: {label}")} data-testid="drop-rule" onclick={gives(reset)}>{ format!("{label} ✕") }</button> }
+    };
+    html! {
+        <>
+            <>{ for rules.changed.iter().map(changed) }</>
+            <button type="button" class="board-setting" role="switch" aria-checked={rules.waits_for_acks.to_string()} data-testid="waits-for-acks" onclick={gives(&rules.toggle)}>{ "Writes wait for acks" }</button>
+        </>
     }
 }
 

@@ -24,7 +24,11 @@ pub(super) fn above(server: ServerId, table: &Table) -> Html {
     let wait = table.waits.iter().find(|wait| wait.server == server);
     let queue = wait.and_then(|wait| wait.queue.as_ref()).map(ServiceQueue::draw);
     let countdown = wait.and_then(|wait| wait.countdown.as_ref()).map(|countdown| countdown.draw(server));
-    html! { <div key={server.0}><>{ note }</><>{ queue }</><>{ countdown }</></div> }
+    let mark = table.monitor.as_ref().and_then(|monitor| monitor.mark(server)).filter(|_| panel.is_none());
+    let mark = mark.map(|mark| {
+        html! { <small class="board-warning" data-testid={format!("mark-{server}")}>{ format!("⚠ {}", mark.title()) }<span>{ mark.consequence() }</span></small> }
+    });
+    html! { <div key={server.0}><>{ note }</><>{ mark }</><>{ queue }</><>{ countdown }</></div> }
 }
 
 fn failover(server: ServerId, Table { board, waits, .. }: &Table) -> Option<Html> {

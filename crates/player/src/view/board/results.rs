@@ -39,5 +39,10 @@ pub(super) fn in_words(table: &Table) -> String {
             sentences.push(format!("{}: {words}.", table.board.names.label(wait.server)));
         }
     }
+    for column in &table.board.columns {
+        let mark = table.monitor.as_ref().and_then(|monitor| monitor.mark(column.id));
+        let name = table.board.names.label(column.id);
+        sentences.extend(mark.map(|mark| format!("{name}, {}: {}.", mark.title(), mark.consequence())));
+    }
     sentences.join(" ")
 }

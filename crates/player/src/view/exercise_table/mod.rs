@@ -32,7 +32,7 @@ pub(super) fn draw(
     let starts_with_draft = table.board.rows.first().is_some_and(|row| row.name == DRAFT);
     html! {
         <div class={classes!("exercise-table", starts_with_draft.then_some("starts-with-draft"))} data-testid="table">
-            <>{ board::draw(table, root, Controls { offered: &offered, ..Controls::default() }) }</>
+            <>{ board::draw(table, root, Controls { offered: &offered, services: Some(board::SERVICE_VIEWS), ..Controls::default() }) }</>
             <ul class="exercise-facts">{ for contents.faults.iter().map(|fault| html! { <li class="risk">{ fault.clone() }</li> }) }</ul>
         </div>
     }

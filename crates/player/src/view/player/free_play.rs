@@ -83,8 +83,8 @@ fn attack_bar(screen: &Screen<'_>, free_play: &FreePlay) -> Option<Html> {
 fn bar(screen: &Screen<'_>, topic: Topic) -> Option<Html> {
     let place = topic.heading()?;
     Some(html! {
-        <div class="guide" role="group" aria-label="Guide">
-            <div aria-hidden="true">{ for Topic::STEPS.map(|step| html! { <i class={(step <= topic).then_some("is-reached")} /> }) }</div>
+        <div class={classes!("guide", (!topic.is_of_website()).then_some("is-first"))} role="group" aria-label="Guide">
+            <div aria-hidden="true">{ for topic.steps().map(|step| html! { <i class={(step <= topic).then_some("is-reached")} /> }) }</div>
             <span data-testid="guide-step">{ place }</span>
             <button type="button" aria-label="Skip the guide" data-testid="guide-skip" onclick={screen.sends(FreePlayMessage::SkipGuide)}>{ "Skip" }</button>
         </div>

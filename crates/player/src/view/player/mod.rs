@@ -25,6 +25,7 @@ use super::shared_run::SharedRun;
 use super::time_slice::{NextSlice, time_slice};
 use super::{board, pictures};
 use crate::action::Button;
+use crate::free_play::FreePlay;
 use crate::free_play::saved::Record;
 use crate::options::Options;
 use crate::parts::NOT_LOADED;
@@ -177,7 +178,16 @@ impl Component for PlayerView {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { options, run, .. } = ctx.props();
         let content = run.read(|player| {
-            content(&Screen { player, run, nodes: &self.nodes, callbacks: &self.callbacks }, &self.stage)
+            content(
+                &Screen {
+                    player,
+                    run,
+                    nodes: &self.nodes,
+                    callbacks: &self.callbacks,
+                    services: sheets::GUIDE.get().map(|part| part.services),
+                },
+                &self.stage,
+            )
         });
         // The front page takes the files that are dropped anywhere.
         let takes_files = !options.is_front
@@ -300,7 +310,8 @@ impl PlayerView {
     fn paint(&mut self, player: &Player) {
         let Some(timeline) = player.mode().timeline() else { return };
         if let Some((table, root)) = player.mode().table().zip(self.nodes.board.cast()) {
-            board::flights::move_all(&root, table, timeline.session.now());
+            let now = player.mode().free_play().map_or(timeline.session.now(), FreePlay::shown_time);
+            board::flights::move_all(&root, table, now);
         } else if let Some((story, part)) = player.mode().story().zip(STAGE.get()) {
             (part.paint)(&mut self.stage, story.run());
         }

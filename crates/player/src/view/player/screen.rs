@@ -42,6 +42,7 @@ pub(super) struct Screen<'a> {
     pub(super) run: &'a SharedRun,
     pub(super) nodes: &'a Nodes,
     pub(super) callbacks: &'a Callbacks,
+    pub(super) services: Option<board::ServiceViews>,
 }
 
 /// A list from which one option is chosen.
@@ -67,12 +68,19 @@ impl Screen<'_> {
         loading::wait_for(part, self.sends(Message::Refresh))
     }
 
-    pub(super) fn table(&self, table: &Table, has_backup_controls: bool) -> Html {
-        let backup = has_backup_controls.then_some(&self.callbacks.backup);
+    pub(super) fn table(&self, table: &Table, is_free_play: bool) -> Html {
+        let backup = is_free_play.then_some(&self.callbacks.backup);
         board::draw(
             table,
             &self.nodes.board,
-            board::Controls { request: Some(&self.callbacks.request), backup, ..board::Controls::default() },
+            board::Controls {
+                request: Some(&self.callbacks.request),
+                backup,
+                services: self.services,
+                adds_website: is_free_play,
+                sets_write_rules: is_free_play,
+                ..board::Controls::default()
+            },
         )
     }
 

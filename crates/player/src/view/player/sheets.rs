@@ -8,21 +8,23 @@ use crate::parts::{part, with_reader};
 use crate::player::dialog::Sheet;
 use crate::player::task::{TASKS, Tasks};
 use crate::view::backup_question;
+use crate::view::board::{SERVICE_VIEWS, ServiceViews};
 use crate::view::verbatim::verbatim;
 
 #[derive(Clone, Copy)]
 pub(super) struct GuidePart {
     pub(super) tasks: Tasks,
     pub(super) draw: fn(&Screen<'_>, &Sheet) -> Html,
+    pub(super) services: ServiceViews,
 }
 
-part!(pub(super) GUIDE: GuidePart in guide = with_reader(GuidePart { tasks: TASKS, draw }));
+part!(pub(super) GUIDE: GuidePart in guide = with_reader(GuidePart { tasks: TASKS, draw, services: SERVICE_VIEWS }));
 
 pub(super) fn title(sheet: &Sheet) -> &'static str {
     match sheet {
         Sheet::Restore(_) => backup_question::RESTORE_TITLE,
         Sheet::Replace(_) => backup_question::REPLACE_TITLE,
-        Sheet::Recap => "What you saw",
+        Sheet::Recap | Sheet::WebsiteRecap => "What you saw",
         Sheet::Undo(_) => "Undo a captioned action?",
         Sheet::Leave { .. } => "Leave your files behind?",
     }
@@ -32,6 +34,7 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
     let buttons: Html = sheet.controls().into_iter().map(|control| screen.button(control, false)).collect();
     let question = match sheet {
         Sheet::Recap => return recap(buttons),
+        Sheet::WebsiteRecap => return website_recap(buttons),
         Sheet::Restore(preview) => backup_question::restore(preview),
         Sheet::Replace(files) => backup_question::replace(files),
         Sheet::Leave { files, is_saved, .. } => html! {
@@ -72,7 +75,25 @@ fn recap(buttons: Html) -> Html {
                 <li><b>{ "Backups" }</b>{ " undo mistakes." }</li>
             </ul>
             <div class="actions">
-                <a class="button next" href="#/course/single-points" data-testid="guide-course">{ "Next: The weakest link" }</a>
+                <a class="button next" href="#/website" data-testid="guide-website">{ "Next: Keep a website up" }</a>
+                <a class="button" href="#/course/single-points" data-testid="guide-course">{ "Continue in the course" }</a>
+                { buttons }
+            </div>
+        </>
+    }
+}
+
+fn website_recap(buttons: Html) -> Html {
+    html! {
+        <>
+            <ul class="recap" tabindex="-1" autofocus=true data-testid="recap">
+                <li>{ "A " }<b>{ "standby" }</b>{ " takes over once a failure is noticed." }</li>
+                <li>{ "Instances that " }<b>{ "share the load" }</b>{ " serve more visitors, and need spare capacity for a failure." }</li>
+                <li>{ "The " }<b>{ "nearest copy" }</b>{ " is quick, but may be behind." }</li>
+                <li>{ "Whatever all instances depend on is a " }<b>{ "single point of failure" }</b>{ "." }</li>
+            </ul>
+            <div class="actions">
+                <a class="button next" href="#/course/keep-the-website-up" data-testid="guide-challenge">{ "Next: A graded challenge" }</a>
                 { buttons }
             </div>
         </>

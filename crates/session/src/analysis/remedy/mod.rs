@@ -17,6 +17,7 @@ mod defaults;
 mod offers;
 pub(super) mod policy;
 mod running;
+mod running_service;
 mod setting;
 mod system;
 
@@ -27,6 +28,7 @@ pub use self::change::RemedyChange;
 pub(super) use self::copies::FileCopies;
 pub use self::offers::SettingValue;
 pub(super) use self::running::RunningCluster;
+pub use self::running_service::ServiceRemedy;
 use super::Progress;
 
 /// How a candidate did in its test.

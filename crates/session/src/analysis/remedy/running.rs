@@ -14,7 +14,7 @@ use crate::analysis::write_probe::refuses_writes;
 use crate::session::Session;
 
 /// Long enough for new servers to get their copies, and for a loss to show.
-const SETTLING: Span = Span::from_millis(3_000);
+pub(super) const SETTLING: Span = Span::from_millis(3_000);
 /// More files than this are only counted.
 const NAMES_LIMIT: usize = 2;
 
@@ -73,7 +73,12 @@ impl RunningCluster {
                     let mut policy = self.session.settings().policy;
                     rule.apply(&mut policy);
                     result.commands.push(Command::SetPolicy { changes: vec![policy.change(rule.name())?] });
-                    result.clauses.push(rule.describe());
+                    let needed = policy.promises().acks.in_sync_min;
+                    result.clauses.push(if needed > self.session.settings().policy.promises().acks.in_sync_min {
+                        format!("refuse a write that fewer than {needed} servers can store")
+                    } else {
+                        rule.describe()
+                    });
                 }
                 _ => return None,
             }
@@ -103,7 +108,7 @@ impl RunningCluster {
         files
     }
 
-    fn provide_servers(&self, needed: usize, result: &mut Reconfiguration) {
+    pub(super) fn provide_servers(&self, needed: usize, result: &mut Reconfiguration) {
         let view = self.session.view();
         let staying = || view.servers.iter().filter(|server| self.session.is_staying(server.id));
         let is_killed = |server: &&ServerView| server.status == ServerStatus::Killed;
@@ -127,7 +132,7 @@ impl RunningCluster {
         }
     }
 
-    fn raise_copies(&self, files: &[FileId], copies: u8, result: &mut Reconfiguration) {
+    pub(super) fn raise_copies(&self, files: &[FileId], copies: u8, result: &mut Reconfiguration) {
         let has_fewer = |file: &&FileId| matches!(wanted_copies(&self.session.world, **file), Some(CopyCount::Exactly(count)) if count < copies);
         let names: Vec<&str> = files.iter().filter(has_fewer).map(|file| self.session.file_name(*file)).collect();
         let raise = |name: &&str| Command::SetCopies {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use self::recorded::Recorded;
 use crate::notation::{Table as _, Value};
 use crate::replication::{
-    ClientOptions, ControlChange, ControlForm, ControlPolicy, ControlRemedy, Price, Protocol, Rule as _,
+    Acks, ClientOptions, ControlChange, ControlForm, ControlPolicy, ControlRemedy, Price, Protocol, Rule as _,
     SaferSetting as _, Settings,
 };
 use crate::sim::Span;
@@ -265,6 +265,14 @@ impl Policy {
     #[must_use]
     pub fn acks_needed(&self, in_sync_replicas: usize) -> usize {
         self.primary_replica.acks.needed(in_sync_replicas)
+    }
+
+    /// The change that makes writes wait for every in-sync replica, or for none.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn ack_change(waits: bool) -> PolicyChange {
+        let acks = if waits { Acks::All } else { Acks::None };
+        PolicyChange::PrimaryReplica(crate::replication::protocols::primary_replica::SettingChange::Acks(acks))
     }
 
     /// Whether a server that stops answering may leave the in-sync set.

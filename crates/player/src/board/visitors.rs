@@ -1,0 +1,228 @@
+//! What a service's visitors get: the last page, how long each one waited, and the calls under way.
+
+use replicarium_engine::check::Outage;
+use replicarium_engine::client::Outcome;
+use replicarium_engine::replication::{Epoch, Version};
+use replicarium_engine::sim::{Content, NodeId, ServerId, Span, Time};
+use replicarium_engine::world::{CallView, Command, MessageKind, MessageView, ServiceOption};
+use replicarium_scenario::TimedCommand;
+use replicarium_session::Session;
+
+use super::service::{InstanceState, Service};
+use super::transfer::Transfer;
+
+/// The chart has room for so many calls. At most a quarter of them are still waiting.
+pub(crate) const BARS: usize = 60;
+const WAITING_BARS: usize = BARS / 4;
+/// The wait that the chart names is the mean of so many answers.
+const LATEST: usize = 12;
+const DOTS_LIMIT: usize = 40;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Answer {
+    Waiting,
+    Served,
+    /// It was served a text that an answer or an ack had replaced before its read began.
+    Old,
+    Failed,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Bar {
+    pub(crate) wait: Span,
+    pub(crate) answer: Answer,
+    pub(crate) is_in_outage: bool,
+}
+
+/// What the last visitor got.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Page {
+    Nothing,
+    /// The service has stopped answering, and no call has failed yet.
+    Loading,
+    Failed,
+    /// A service that reads no file has no content.
+    Served {
+        content: Option<Content>,
+        is_old: bool,
+    },
+}
+
+/// What the chart shows, in one statement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Summary {
+    NoVisitors,
+    NoAnswerYet,
+    IsDown(Span),
+    WasDown(Span),
+    SomeFail { failed: usize, of: usize },
+    Wait(Span),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Visitors {
+    pub(crate) page: Page,
+    pub(crate) bars: Vec<Bar>,
+    pub(crate) summary: Summary,
+    /// When the last call that got an old text began.
+    pub(crate) last_old_text: Option<Time>,
+}
+
+/// How many calls an instance holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Queue {
+    pub(crate) server: ServerId,
+    pub(crate) calls: usize,
+}
+
+fn served_at(call: &CallView) -> Option<Time> {
+    call.ended.as_ref().filter(|(_, outcome)| *outcome == Outcome::Served).map(|(at, _)| *at)
+}
+
+/// The calls that have ended lately, and those that are under way.
+struct Calls {
+    all: Vec<CallView>,
+    newest: Option<(Epoch, Version)>,
+    /// Versions of different files can't be compared.
+    same_file_since: Time,
+}
+
+fn version(call: &CallView) -> Option<(Epoch, Version)> {
+    call.copy.as_ref().map(|copy| (copy.epoch, copy.version))
+}
+
+impl Calls {
+    fn of(service: &Service, session: &Session) -> Self {
+        let all = session.world().traffic(service.id);
+        let changes_file = |timed: &&TimedCommand| match &timed.command {
+            Command::SetService { options, .. } => options.iter().any(|one| matches!(one, ServiceOption::Reads(_))),
+            _ => false,
+        };
+        let last_change = session.commands()[..session.given()].iter().rfind(changes_file);
+        let same_file_since = last_change.map_or(Time::ZERO, |timed| timed.at);
+        Self { newest: all.iter().filter_map(version).max(), same_file_since, all }
+    }
+
+    fn answer(&self, call: &CallView) -> Answer {
+        let is_earlier_and_newer = |other: &CallView| {
+            served_at(other).is_some_and(|at| Some(at) <= call.read_started)
+                && version(other) > version(call)
+                && other.started >= self.same_file_since
+        };
+        match call.ended {
+            None => Answer::Waiting,
+            Some(_) if served_at(call).is_none() => Answer::Failed,
+            Some(_) if call.is_stale => Answer::Old,
+            Some(_) if version(call) < self.newest && self.all.iter().any(is_earlier_and_newer) => Answer::Old,
+            Some(_) => Answer::Served,
+        }
+    }
+}
+
+/// A time without a served call.
+#[derive(Clone, Copy)]
+struct Downtime {
+    start: Time,
+    end: Time,
+    is_over: bool,
+}
+
+/// The engine's last outage. A write that succeeds ends that too, so those with no served call between them are one.
+fn last_downtime(session: &Session, calls: &[CallView]) -> Option<Downtime> {
+    let mut outages = session.outages();
+    let last = outages.pop()?;
+    let known_since = calls.first()?.started;
+    let served = || calls.iter().filter_map(served_at);
+    if served().any(|at| last.start < at && at < last.end) {
+        return None;
+    }
+    let mut start = last.start;
+    for Outage { start: earlier, end, .. } in outages.into_iter().rev() {
+        if served().any(|at| end <= at && at <= start) || (end < known_since && served().next().is_some()) {
+            break;
+        }
+        start = earlier;
+    }
+    let recovery = if last.end < known_since && served().next().is_some() {
+        Some(last.end)
+    } else {
+        served().filter(|at| *at >= last.end && *at > last.start).min()
+    };
+    Some(Downtime { start, end: recovery.unwrap_or(session.now()), is_over: recovery.is_some() })
+}
+
+impl Visitors {
+    pub(crate) fn of(service: &Service, session: &Session) -> Self {
+        let recent = Calls::of(service, session);
+        let calls = &recent.all;
+        let downtime = last_downtime(session, calls);
+        let bar = |call: &CallView| Bar {
+            wait: call.ended.as_ref().map_or(session.now(), |(at, _)| *at).since(call.started),
+            answer: recent.answer(call),
+            is_in_outage: downtime.is_some_and(|down| {
+                let ended = call.ended.as_ref().map_or(session.now(), |(at, _)| *at);
+                call.started <= down.end && ended > down.start
+            }),
+        };
+        let last_ended = calls.iter().rposition(|call| call.ended.is_some()).map_or(0, |index| index + 1);
+        let shown = &calls[..calls.len().min(last_ended + WAITING_BARS)];
+        let shown = &shown[shown.len().saturating_sub(BARS)..];
+        let bars: Vec<Bar> = shown.iter().map(bar).collect();
+        let last_action = session.commands()[..session.given()].last().map_or(session.start(), |timed| timed.at);
+        let summary = match downtime {
+            _ if service.calls_per_second == 0 => Summary::NoVisitors,
+            Some(down) if !down.is_over => Summary::IsDown(down.end.since(down.start)),
+            Some(down) if down.end >= last_action && bars.iter().any(|bar| bar.is_in_outage) => {
+                summarize_after(Summary::WasDown(down.end.since(down.start)), &bars)
+            }
+            _ => summarize(&bars),
+        };
+        let last =
+            calls.iter().filter(|call| call.ended.is_some()).max_by_key(|call| call.ended.as_ref().map(|end| end.0));
+        let page = match last.map(|call| (call, recent.answer(call))) {
+            None => Page::Nothing,
+            Some((_, Answer::Failed)) => Page::Failed,
+            Some(_) if matches!(summary, Summary::IsDown(_)) => Page::Loading,
+            Some((call, answer)) => Page::Served {
+                content: call.copy.as_ref().and_then(|copy| copy.content.clone()),
+                is_old: answer == Answer::Old,
+            },
+        };
+        let last_old_text = calls.iter().rfind(|call| recent.answer(call) == Answer::Old).map(|call| call.started);
+        Self { page, bars, summary, last_old_text }
+    }
+}
+
+/// An outage that is over must not hide that calls still fail.
+fn summarize_after(outage: Summary, bars: &[Bar]) -> Summary {
+    let later: Vec<Bar> = bars.iter().copied().filter(|bar| !bar.is_in_outage).collect();
+    let mut since = bars.iter().rev().take_while(|bar| !bar.is_in_outage);
+    if since.any(|bar| bar.answer == Answer::Failed) { summarize(&later) } else { outage }
+}
+
+fn summarize(bars: &[Bar]) -> Summary {
+    let ended: Vec<&Bar> = bars.iter().filter(|bar| bar.answer != Answer::Waiting).collect();
+    let failed = ended.iter().filter(|bar| bar.answer == Answer::Failed).count();
+    if failed > 0 {
+        return Summary::SomeFail { failed, of: ended.len() };
+    }
+    let waits: Vec<u64> = ended.iter().rev().take(LATEST).map(|bar| bar.wait.as_micros()).collect();
+    let mean = waits.iter().sum::<u64>().checked_div(waits.len() as u64);
+    mean.map_or(Summary::NoAnswerYet, |mean| Summary::Wait(Span::from_micros(mean)))
+}
+
+pub(crate) fn queues(service: &Service, session: &Session) -> Vec<Queue> {
+    let queue = |server| Queue { server, calls: session.world().queued_calls(service.id, server) };
+    service.servers(InstanceState::Active).into_iter().map(queue).collect()
+}
+
+/// The traffic's calls, their answers, and the reads that they cause.
+pub(crate) fn dots(session: &Session) -> Vec<Transfer> {
+    let is_dot = |message: &MessageView| {
+        matches!(message.kind, MessageKind::Request | MessageKind::Answer)
+            && message.from != message.to
+            && ![message.from, message.to].iter().any(|end| matches!(end, NodeId::Coordinator(_)))
+            && session.world().carries_traffic(message.id)
+    };
+    session.messages().into_iter().filter(is_dot).take(DOTS_LIMIT).map(|message| Transfer::of_call(&message)).collect()
+}

@@ -1,0 +1,236 @@
+//! The website: its guide, its visitors, its marks, and a stream that never ends.
+
+use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::Command;
+
+use super::judge::check_page;
+use super::judge_services::check_marks;
+use super::visitor::{FRAME_MS, Visitor};
+use super::{S1, S2, S3};
+use crate::action::Action;
+use crate::board::claim::{Claim, RequestFact};
+use crate::board::request::Request;
+use crate::board::row::Status;
+use crate::board::service::{InstanceState, Service};
+use crate::board::visitors::{Answer, Page, Summary, Visitors};
+use crate::free_play::guide::{Topic, WebsiteStep};
+use crate::player::dialog::Sheet;
+use crate::player::message::{FreePlayMessage, Message, RunMessage, SearchMessage};
+use crate::website::MANY;
+
+impl Visitor {
+    fn service(&self) -> &Service {
+        &self.board().services[0]
+    }
+
+    fn visitors(&self) -> &Visitors {
+        &self.free_play().picture().table.monitor.as_ref().expect("a service is shown").visitors
+    }
+
+    fn marks(&self) -> Vec<String> {
+        let monitor = self.free_play().picture().table.monitor.as_ref().expect("a service is shown");
+        let mark = |server| Some(format!("{server}: {}", monitor.mark(server)?.consequence()));
+        self.board().columns.iter().filter_map(|column| mark(column.id)).collect()
+    }
+
+    /// Waits for an offer, checks the page, and accepts it. Returns the caption beside it.
+    #[track_caller]
+    fn take(&mut self, label: &str) -> String {
+        self.wait_until(|visitor| visitor.advice().offer.as_ref().is_some_and(|offer| offer.label == label));
+        check_page(self).unwrap();
+        check_marks(self.session(), &self.free_play().picture().table).unwrap();
+        let caption = self.caption();
+        self.press_offer(label);
+        caption
+    }
+
+    fn rest(&mut self) {
+        self.wait_until(|visitor| visitor.free_play().is_over());
+    }
+
+    fn press(&mut self, command: Command) {
+        self.try_send(Message::Request(Request::Give(command))).unwrap();
+    }
+}
+
+fn without_guide() -> Visitor {
+    let mut visitor = Visitor::at_website();
+    visitor.send(FreePlayMessage::SkipGuide);
+    visitor
+}
+
+#[test]
+fn the_guide_shows_each_idea_in_the_run() {
+    let mut visitor = Visitor::at_website();
+    assert_eq!(visitor.advice().text, "The file has 3 copies, but the website has one instance.");
+    assert_eq!(visitor.marks(), ["S2: a kill stops the website"]);
+    visitor.take("Kill S2");
+    visitor.wait_until(|visitor| matches!(visitor.visitors().summary, Summary::IsDown(_)));
+    assert_eq!(visitor.take("Undo, and save it"), "The website is down.");
+    visitor.take("Add a standby");
+    visitor.take("Kill S2");
+    visitor.wait_until(|visitor| matches!(visitor.visitors().summary, Summary::WasDown(_)));
+    assert_eq!(visitor.take("More visitors"), "The standby on S3 took over. That is a failover.");
+    assert_eq!(visitor.take("Share the load"), "Visitors queue at S3, while the standby does nothing.");
+    assert_eq!(visitor.take("Kill S3"), "S1 and S3 share the visitors. That is redundancy for speed.");
+    assert_eq!(visitor.take("Undo, and add some"), "More visitors come than S1 can serve.");
+    for label in ["Restart S2", "Add an instance", "Kill S3", "Read the nearest copy", "Change notes.txt"] {
+        visitor.take(label);
+    }
+    visitor.wait_until(|visitor| visitor.topic() != Topic::Website(WebsiteStep::Consistency));
+    assert!(visitor.visitors().bars.iter().any(|bar| bar.answer == Answer::Old));
+    visitor.take("Next: one copy");
+    visitor.rest();
+    assert!(visitor.marks().iter().any(|mark| mark.ends_with("without its file")), "{:?}", visitor.marks());
+    for _ in 0..4 {
+        let Some(cure) = visitor.advice().meant.clone() else { break };
+        visitor.give(cure);
+        visitor.wait_until(|visitor| visitor.free_play().is_over() || visitor.advice().offer.is_some());
+    }
+    assert!(visitor.marks().is_empty() && visitor.advice().text.contains("router"), "{}", visitor.advice().text);
+    visitor.take("Finish the guide");
+    assert!(matches!(visitor.sheet(), Some(Sheet::WebsiteRecap)));
+}
+
+#[test]
+fn an_outage_shows_its_whole_length_even_if_a_write_succeeds_meanwhile() {
+    let mut visitor = without_guide();
+    visitor.give(Command::Crash { server: S2 });
+    let crashed = visitor.session().now();
+    visitor.wait_until(|visitor| visitor.session().now() > crashed + Span::from_millis(1_000));
+    visitor.write("mine.txt");
+    visitor.wait_until(|visitor| visitor.session().now() > crashed + Span::from_millis(3_000));
+    let Summary::IsDown(length) = visitor.visitors().summary else { panic!("{:?}", visitor.visitors().summary) };
+    assert!((2_900..3_100).contains(&(length.as_micros() / 1_000)), "{length:?}");
+    assert_eq!(visitor.visitors().page, Page::Failed);
+}
+
+#[test]
+fn reads_from_the_primary_never_show_an_old_text() {
+    let mut visitor = without_guide();
+    visitor.press(visitor.service().with_instances(2, None));
+    visitor.press(visitor.service().with_option(replicarium_engine::world::ServiceOption::active_active()));
+    visitor.press(visitor.service().with_traffic(MANY));
+    visitor.rest();
+    visitor.write("notes.txt");
+    visitor.wait_until(|visitor| {
+        assert_eq!(visitor.visitors().last_old_text, None);
+        visitor.free_play().is_over()
+    });
+    assert_eq!(visitor.visitors().page, Page::Served { content: Some(Content::new(b"Mine")), is_old: false });
+}
+
+#[test]
+fn without_acks_a_write_is_quicker() {
+    let took = |visitor: &Visitor| {
+        visitor.free_play().picture().claims.iter().find_map(|claim| match claim {
+            Claim::Request(.., RequestFact::Took(span)) => Some(*span),
+            _ => None,
+        })
+    };
+    let mut times = Vec::new();
+    for waits in [true, false] {
+        let mut visitor = without_guide();
+        if !waits {
+            visitor.press(visitor.board().write_rules.clone().unwrap().toggle);
+        }
+        visitor.write("notes.txt");
+        visitor.wait_until(|visitor| took(visitor).is_some());
+        times.extend(took(&visitor));
+    }
+    assert!(times[1] + times[1] < times[0], "{times:?}");
+}
+
+#[test]
+fn without_acks_the_advice_pauses_where_a_kill_loses_a_write() {
+    for mut visitor in [without_guide(), Visitor::after_opening()] {
+        visitor.press(visitor.board().write_rules.clone().unwrap().toggle);
+        visitor.take("Write twice");
+        visitor.wait();
+        assert_eq!(visitor.advice().meant, Some(Command::Kill { server: S1 }));
+        visitor.take("Kill S1");
+        visitor.rest();
+        assert_eq!(visitor.row("notes.txt").status, Status::WriteLost);
+    }
+}
+
+#[test]
+fn a_rule_that_a_fix_has_set_can_be_dropped() {
+    let mut visitor = Visitor::after_opening();
+    visitor.send(SearchMessage::Begin);
+    visitor.wait();
+    visitor.accept("Fix it and try again");
+    let rule = visitor.board().write_rules.clone().unwrap().changed.remove(0);
+    assert_eq!(rule.label, "Writes need 2 copies");
+    visitor.press(rule.reset);
+    for _ in 0..2 {
+        visitor.press(visitor.row("draft.txt").fewer().unwrap());
+    }
+    assert!(visitor.board().write_rules.as_ref().unwrap().changed.is_empty());
+}
+
+#[test]
+fn an_attack_stops_the_website_and_its_fix_names_its_cost() {
+    let mut visitor = without_guide();
+    visitor.send(SearchMessage::Begin);
+    visitor.wait_until(|visitor| visitor.service().servers(InstanceState::Gone) == [S2]);
+    assert!(visitor.session().commands().is_empty());
+    visitor.wait();
+    assert_eq!(visitor.caption(), "The website would be down.");
+    assert_eq!(visitor.advice().text, "A tested fix: run 2 instances. It costs 1 more instance.");
+    visitor.accept("Fix it and try again");
+    assert_eq!(visitor.caption(), "The website now survives the same attack.");
+}
+
+#[test]
+fn the_front_page_can_get_a_website_which_a_reload_and_start_over_keep_apart() {
+    let mut visitor = Visitor::after_opening();
+    visitor.press(visitor.board().new_website().unwrap());
+    visitor.take("Send visitors");
+    visitor.rest();
+    assert_eq!(visitor.reloaded().service(), visitor.service());
+    visitor.send(RunMessage::Replay);
+    assert!(visitor.board().services.is_empty());
+
+    let mut visitor = Visitor::at_website();
+    visitor.take("Kill S2");
+    visitor = visitor.reloaded();
+    assert_eq!(visitor.topic(), Topic::Website(WebsiteStep::Failover));
+    visitor.send(RunMessage::Replay);
+    assert_eq!((visitor.topic(), visitor.service().ready()), (Topic::WEBSITE_STEPS[0], 1));
+}
+
+#[test]
+fn the_stream_pauses_after_two_idle_minutes_and_announces_no_call() {
+    let mut visitor = Visitor::at_website();
+    let announced = visitor.free_play().announcer().count();
+    let frames = (0..10_000).take_while(|_| visitor.frame(FRAME_MS) || visitor.player.is_moving()).count();
+    assert_eq!(frames, 2_400);
+    assert!(visitor.player.notice().unwrap().contains("paused"));
+    assert_eq!(visitor.free_play().announcer().count(), announced);
+    visitor.send(RunMessage::Play(true));
+    assert!(visitor.player.is_moving() && visitor.player.notice().is_none());
+}
+
+#[test]
+fn a_long_run_continues_with_the_same_design_and_files_and_can_be_undone() {
+    let mut visitor = without_guide();
+    visitor.send(RunMessage::Act(Action::WriteFile("mine.txt".to_owned(), Content::new(b"Mine"))));
+    visitor.rest();
+    visitor.press(visitor.service().start_on(S3));
+    visitor.press(visitor.service().with_traffic(MANY));
+    visitor.rest();
+    let before = visitor.board().clone();
+    while visitor.player.notice().is_none_or(|notice| !notice.contains("Your design and files are the same")) {
+        assert!(visitor.session().events().len() < 100_000);
+        visitor.send(RunMessage::Play(true));
+        visitor.frame(5_000.0);
+    }
+    assert!(visitor.session().events().len() < 20_000);
+    assert_eq!((&visitor.board().services, &visitor.row("mine.txt").cells), (&before.services, &before.rows[1].cells));
+    visitor = visitor.reloaded();
+    for _ in 0..2 {
+        visitor.send(RunMessage::Undo);
+    }
+    assert_eq!((visitor.service().wanted, visitor.row("mine.txt").holders.len()), (1, 3));
+}

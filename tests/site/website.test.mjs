@@ -1,0 +1,72 @@
+// The website in a real browser. The truth of its captions and marks is tested in crates/player.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { dist, folder, serve, until, visit } from "./browser.mjs";
+import { assertAccessible, misplaced, says, speedUp, tap } from "./simple.mjs";
+
+const site = await serve({ "/": folder(dist) });
+const PHONE = { width: 390, height: 664 };
+
+async function close(page) {
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
+}
+
+test("the website's six steps are taken on a phone", async () => {
+  const page = await visit(`${site.origin}/#/website`, { ...PHONE, hasTouch: true });
+  await speedUp(page);
+  const accept = async (label) => {
+    await says(page.getByTestId("offer"), new RegExp(`^${label}$`));
+    await tap(page, "offer");
+  };
+  await says(page.getByTestId("mark-S2"), /single point of failure/);
+  await says(page.getByTestId("visitors-page"), /Meet at 7/);
+  assert.deepEqual(await misplaced(page.locator("#front")), []);
+  await assertAccessible(page);
+  for (const label of ["Kill S2", "Undo, and save it", "Add a standby", "Kill S2", "More visitors", "Share the load", "Kill S3"]) {
+    await accept(label);
+  }
+  for (const label of ["Undo, and add some", "Restart S2", "Add an instance", "Kill S3", "Read the nearest copy", "Change notes.txt", "Next: one copy"]) {
+    await accept(label);
+  }
+  await says(page.getByTestId("suggestion"), /^Remove every mark/);
+  await tap(page, "button-S3");
+  await tap(page, "more-notes.txt");
+  await accept("Finish the guide");
+  await page.getByTestId("guide-challenge").waitFor();
+  await close(page);
+});
+
+test("the front page gets a website, whose settings, visitors and marks survive a reload", async () => {
+  const page = await visit(site.origin);
+  await page.getByTestId("guide-skip").click();
+  await page.getByTestId("add-website").click();
+  await page.getByTestId("more-visitors").click();
+  await page.getByTestId("more-website").click();
+  await page.getByTestId("service-website").click();
+  await assertAccessible(page);
+  await page.getByRole("button", { name: "Share the load" }).click();
+  await says(page.getByTestId("caption"), /share the visitors/);
+  await page.getByTestId("more-visitors").click();
+  await page.getByTestId("waits-for-acks").click();
+  await page.reload();
+  await says(page.getByTestId("traffic"), /many/);
+  assert.equal(await page.getByTestId("waits-for-acks").getAttribute("aria-checked"), "false");
+  await until(async () => (await page.getByText("no spare capacity").count()) >= 2, "both instances are marked");
+  await until(async () => (await page.locator(".board-calls i").count()) > 0, "calls travel");
+  await close(page);
+});
+
+test("the lab continues the website in its table", async () => {
+  const page = await visit(`${site.origin}/#/website`);
+  await page.getByTestId("more-website").click();
+  await page.getByText("Open the lab").click();
+  await page.locator("html[data-view=lab]").waitFor();
+  await says(page.getByTestId("wanted-website"), /2/);
+  await says(page.getByTestId("visitors-page"), /Meet at 7/);
+  await page.getByTestId("more-website").click();
+  await says(page.getByTestId("wanted-website"), /3/);
+  await close(page);
+});
