@@ -137,8 +137,10 @@ fn with_copies(rows: &[Rc<Row>], session: &Session, trial: &Trial) -> Vec<Rc<Row
     let in_trial = |file: FileId| board.rows.iter().find(|row| row.file == file);
     let updated = |row: &Rc<Row>| {
         let Some(changed) = in_trial(row.file) else { return Rc::clone(row) };
-        let mut row =
-            Row { recent: changed.recent.clone(), primary: changed.primary.or(row.primary), ..Row::clone(row) };
+        // A primary that still runs must not seem to serve a text that its successor lacks.
+        let is_killed = row.primary.is_some_and(|primary| trial.killed.contains(&primary));
+        let primary = changed.primary.filter(|_| !is_killed).or(row.primary);
+        let mut row = Row { recent: changed.recent.clone(), primary, ..Row::clone(row) };
         for cell in row.cells.iter_mut().filter(|cell| !trial.killed.contains(&cell.server)) {
             let other = changed.cells.iter().find(|other| other.server == cell.server);
             let is_copy = |state: &CellState| matches!(state, CellState::Copy { .. });
