@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 import { extname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 
-import { timeFrames, timeSlowFrames } from "./table-frames.mjs";
+import { timeFrames, timeSlowFrames, timeWebsite } from "./table-frames.mjs";
 
 const { chromium } = createRequire(join(String(process.env.NPM_PACKAGES), "from-here.js"))("playwright-core");
 
@@ -57,6 +57,7 @@ for (let run = 0; run <= RUNS; run++) {
 }
 const frames = await timeFrames(await browser.newPage({ viewport: { width: 1366, height: 768 } }), `http://127.0.0.1:${port}/`);
 const slowFrame = await timeSlowFrames(await browser.newPage({ viewport: { width: 1366, height: 768 } }), `http://127.0.0.1:${port}/`);
+const website = await timeWebsite(await browser.newPage({ viewport: { width: 1366, height: 768 } }), `http://127.0.0.1:${port}/`);
 await browser.close();
 server.close();
 
@@ -66,3 +67,6 @@ console.log(`figure: front page at 1.6 Mbit/s, first paint = ${median(0)} ms (at
 console.log(`figure: front page at 1.6 Mbit/s, first click answered = ${median(1)} ms (at most 4500)`);
 console.log(`figure: front page with 8 servers and 20 files, mean frame = ${frames.toFixed(1)} ms (at most 4)`);
 console.log(`figure: front page with 6 servers and 6 files, 95th percentile of a frame = ${slowFrame.toFixed(1)} ms (at most 16)`);
+console.log(`figure: website with many visitors, 95th percentile of a frame = ${website.frame.toFixed(1)} ms (at most 8)`);
+console.log(`figure: website, fresh marks after a press = ${website.marks.toFixed(0)} ms (at most 500)`);
+console.log(`figure: website, reload after ten minutes of play = ${website.reload.toFixed(0)} ms (at most 2000)`);

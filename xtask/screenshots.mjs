@@ -160,7 +160,7 @@ await take("website", { width: 1100, height: 640 }, async (page) => {
   await page.goto(new URL("#/website", site).href);
   await page.getByTestId("more-website").click();
   await page.getByTestId("offer").filter({ hasText: "Kill S2" }).click();
-  await page.getByText("was down for").waitFor();
+  await page.getByText("nobody was turned away").waitFor();
   await page.getByTestId("visitors-page").getByText("Meet at 7").waitFor();
 });
 

@@ -90,3 +90,47 @@ export async function timeFrames(page, address) {
   const frames = await failOver(page);
   return (((await seconds()) - before) * 1_000) / frames;
 }
+
+/**
+ * The website with many visitors and three instances: the 95th percentile of a frame, the time from a press until a mark
+ * has changed, and a reload after 60 s of virtual time, which is ten minutes of play. All are milliseconds.
+ *
+ * @param {any} page A page of Playwright.
+ * @param {string} address
+ * @returns {Promise<{ frame: number, marks: number, reload: number }>}
+ */
+export async function timeWebsite(page, address) {
+  /** @param {() => Promise<unknown>} action */
+  const time = async (action) => {
+    const start = performance.now();
+    await action();
+    return performance.now() - start;
+  };
+  await page.goto(`${address}#/website`);
+  await page.getByTestId("guide-skip").click();
+  await page.getByTestId("mark-S2").waitFor();
+  const marks = await time(async () => {
+    await page.getByTestId("more-website").dispatchEvent("click");
+    await page.getByTestId("mark-S2").waitFor({ state: "detached" });
+  });
+  await page.getByTestId("more-website").click();
+  await page.getByTestId("service-website").click();
+  await page.getByRole("button", { name: "Share the load" }).click();
+  await page.getByTestId("more-visitors").click();
+  await page.evaluate(`${TIME_EACH_FRAME}; undefined`);
+  await page.waitForFunction("frameTimes.size >= 600");
+  /** @type {number[]} */
+  const times = await page.evaluate("[...frameTimes.values()]");
+  await page.getByTestId("speed").selectOption("Fast");
+  // The stream pauses after two idle minutes, and a press prevents that.
+  for (let rounds = 0; Number.parseFloat(await page.getByTestId("timeline").getAttribute("aria-valuetext")) < 60; rounds++) {
+    await page.waitForTimeout(10_000);
+    await page.getByTestId("waits-for-acks").click({ trial: rounds % 6 !== 0 });
+  }
+  await page.getByTestId("add").click();
+  const reload = await time(async () => {
+    await page.reload();
+    await page.getByTestId("server-S4").waitFor();
+  });
+  return { frame: times.sort((one, other) => one - other)[Math.floor(times.length * 0.95)], marks, reload };
+}

@@ -79,6 +79,23 @@ async function takeGuide(browser, page) {
   await page.assertNoErrors();
 }
 
+async function takeWebsiteGuide(browser, page) {
+  await page.says(byId("mark-S2"), /single point of failure/);
+  await browser.evaluate(speedUp);
+  await browser.evaluate(watchLayout);
+  const offers = "Kill S2|Undo, and save it|Add a standby|Kill S2|More visitors|Share the load|Kill S3|Undo, and add capacity|Restart S2|Add an instance|Kill S3";
+  for (const label of [...offers.split("|"), "Read the nearest copy", "Change notes.txt", "Next: one copy"]) {
+    await page.says(byId("offer"), new RegExp(`^${label}`));
+    await page.click(byId("offer"));
+  }
+  await page.says(byId("suggestion"), /^Remove every mark/);
+  await page.click(byId("button-S3"));
+  await page.click(byId("more-notes.txt"));
+  await page.says(byId("suggestion"), /^No mark is left/);
+  await assertStill(browser);
+  await page.assertNoErrors();
+}
+
 async function killInLab(browser, lab) {
   await lab.says(byId("tally-draft.txt"), /3 copies/);
   await browser.evaluate(watchLayout);
@@ -95,5 +112,10 @@ for (const [name, launch] of [["Firefox", firefox], ["WebKit", webkit]]) {
     await takeGuide(browser, page);
     await page.click(".toolbar .open");
     await killInLab(browser, await attach(browser, "lab"));
+  });
+
+  test(`${name}: the table stays still through the website's guide`, async (context) => {
+    const browser = await launch(context);
+    await takeWebsiteGuide(browser, await open(browser, "#/website"));
   });
 }

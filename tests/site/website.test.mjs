@@ -28,7 +28,7 @@ test("the website's six steps are taken on a phone", async () => {
   for (const label of ["Kill S2", "Undo, and save it", "Add a standby", "Kill S2", "More visitors", "Share the load", "Kill S3"]) {
     await accept(label);
   }
-  for (const label of ["Undo, and add some", "Restart S2", "Add an instance", "Kill S3", "Read the nearest copy", "Change notes.txt", "Next: one copy"]) {
+  for (const label of ["Undo, and add capacity", "Restart S2", "Add an instance", "Kill S3", "Read the nearest copy", "Change notes.txt", "Next: one copy"]) {
     await accept(label);
   }
   await says(page.getByTestId("suggestion"), /^Remove every mark/);

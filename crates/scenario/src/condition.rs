@@ -69,6 +69,8 @@ pub enum Counted {
     LostByRestore,
     /// Files of which two running sites have different contents.
     DifferingFiles,
+    /// Servers in the cluster, whether they are up or not.
+    Servers,
 }
 
 /// A time that describes a restore.

@@ -224,14 +224,17 @@ impl CriterionCheck {
 /// Whether a condition compares a measured figure with a goal.
 #[must_use]
 pub fn is_measurement(condition: &Condition) -> bool {
-    use Counted::{BackupBytes, DollarsPerTerabyte, SentBytes, StoredBytes};
+    use Counted::{BackupBytes, DollarsPerTerabyte, SentBytes, Servers, StoredBytes};
     is_about_nines(condition)
         || matches!(
             condition,
             Condition::Latency { .. }
                 | Condition::Availability { .. }
                 | Condition::Recovery { .. }
-                | Condition::Count { counted: BackupBytes | DollarsPerTerabyte | SentBytes | StoredBytes, .. }
+                | Condition::Count {
+                    counted: BackupBytes | DollarsPerTerabyte | SentBytes | Servers | StoredBytes,
+                    ..
+                }
         )
 }
 

@@ -12,7 +12,8 @@ use crate::story::short_name;
 use crate::website::FEW;
 
 /// What a claim that no single point of failure is left rests on.
-pub(crate) const NOT_TRIED: &str = "The visitors' router and the coordinator, which notices failures, were not tried.";
+pub(crate) const NOT_TRIED: &str =
+    "The visitors' router and the coordinator, which notices failures, are not drawn, and were not tried.";
 
 impl Situation<'_> {
     /// The advice without a guide. None if the advice about the files applies.

@@ -43,6 +43,14 @@ pub(crate) fn is_writing_twice(session: &Session, view: &View) -> bool {
         && view.operations.iter().rev().take(2).any(|operation| operation.ended.is_none())
 }
 
+/// The server that an event has made the primary of files. A service's failover is another matter.
+pub(crate) fn promoted_for_file(kind: &EventKind, session: &Session) -> Option<ServerId> {
+    let EventKind::Promoted { server, group, .. } = *kind else { return None };
+    let world = session.world();
+    let mut services = world.service_names().filter_map(|name| world.describe_service(name));
+    services.all(|service| world.group_of(service.id) != Some(group)).then_some(server)
+}
+
 fn running_places<'a>(row: &'a Row, board: &'a Board) -> impl Iterator<Item = ServerId> + 'a {
     let running = board.columns.iter().filter(|column| column.is_running());
     running.map(|column| column.id).filter(|server| row.placed.contains(server))
@@ -249,7 +257,7 @@ impl<'a> Writer<'a> {
         }
         let has_taken_over = |column: &&Column| {
             self.board.leads_a_file(column.id)
-                && self.has_happened(|kind| matches!(kind, EventKind::Promoted { server, .. } if *server == column.id))
+                && self.has_happened(|kind| promoted_for_file(kind, self.session) == Some(column.id))
         };
         let successors: Vec<ServerId> =
             self.board.columns.iter().filter(has_taken_over).map(|column| column.id).collect();

@@ -73,7 +73,9 @@ pub(crate) struct Choice {
 
 fn instance_state(column: &Column, service: &ServiceDescription, view: &ServiceView) -> InstanceState {
     let is_active = service.active.contains(&column.id);
-    let stands_by = view.instances.iter().any(|one| one.server == column.id && one.duty == Duty::StandsBy);
+    // A lone instance that replaces a killed one is no standby, although it begins as one.
+    let stands_by = service.wanted != Some(1)
+        && view.instances.iter().any(|one| one.server == column.id && one.duty == Duty::StandsBy);
     match column.state {
         ServerState::Running if is_active => InstanceState::Active,
         ServerState::Running if !service.servers.contains(&column.id) && !column.is_leaving => InstanceState::Free,

@@ -13,7 +13,9 @@ use crate::story::short_name;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ServiceFact {
     Down,
-    AwaitsFailover,
+    AwaitsFailover {
+        has_visitors: bool,
+    },
     LacksFile(String),
     Overloaded {
         active: Vec<ServerId>,
@@ -38,7 +40,7 @@ impl ServiceFact {
         let standbys = service.servers(InstanceState::Standby);
         match service.state {
             ServiceState::Down => Self::Down,
-            ServiceState::FailingOver => Self::AwaitsFailover,
+            ServiceState::FailingOver => Self::AwaitsFailover { has_visitors: service.calls_per_second > 0 },
             ServiceState::LacksFile => Self::LacksFile(service.reads.clone().unwrap_or_default()),
             ServiceState::Overloaded => Self::Overloaded { active, has_standby: !standbys.is_empty() },
             ServiceState::Running => match given(session).next_back() {
@@ -79,7 +81,8 @@ impl ServiceFact {
         let subject = title(name);
         match self {
             Self::Down => format!("{subject} is down."),
-            Self::AwaitsFailover => "Visitors wait until the silence is noticed.".to_owned(),
+            Self::AwaitsFailover { has_visitors: true } => "Visitors wait until the silence is noticed.".to_owned(),
+            Self::AwaitsFailover { .. } => "The standby takes over once the silence is noticed.".to_owned(),
             Self::LacksFile(file) => format!("{subject} runs, but it can't read {}.", short_name(file)),
             Self::Overloaded { active, has_standby: true } => {
                 format!("Visitors queue at {}, while the standby does nothing.", listed(active))

@@ -8,13 +8,13 @@ use replicarium_engine::world::{CallView, Command, MessageKind, MessageView, Ser
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 
-use super::service::{InstanceState, Service};
+use super::service::{InstanceState, Service, ServiceState};
 use super::transfer::Transfer;
 
 /// The chart has room for so many calls. At most a quarter of them are still waiting.
 pub(crate) const BARS: usize = 60;
 const WAITING_BARS: usize = BARS / 4;
-/// The wait that the chart names is the mean of so many answers.
+/// The waits that the chart names are those of so many answers.
 const LATEST: usize = 12;
 const DOTS_LIMIT: usize = 40;
 
@@ -55,8 +55,18 @@ pub(crate) enum Summary {
     NoAnswerYet,
     IsDown(Span),
     WasDown(Span),
-    SomeFail { failed: usize, of: usize },
-    Wait(Span),
+    /// No call has been answered for this long, but a standby is about to take over.
+    IsSilent(Span),
+    /// An outage that every call has outlasted.
+    WasSilent(Span),
+    SomeFail {
+        failed: usize,
+        of: usize,
+    },
+    Wait {
+        least: Span,
+        most: Span,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -169,20 +179,38 @@ impl Visitors {
         let shown = &shown[shown.len().saturating_sub(BARS)..];
         let bars: Vec<Bar> = shown.iter().map(bar).collect();
         let last_action = session.commands()[..session.given()].last().map_or(session.start(), |timed| timed.at);
+        let has_lost_calls = downtime.is_some_and(|down| {
+            let is_lost = |call: &CallView| {
+                call.started <= down.end
+                    && call.ended.as_ref().is_some_and(|(at, outcome)| *at > down.start && *outcome != Outcome::Served)
+            };
+            calls.iter().any(is_lost)
+        });
         let summary = match downtime {
             _ if service.calls_per_second == 0 => Summary::NoVisitors,
+            Some(down) if !down.is_over && !has_lost_calls && service.state != ServiceState::Down => {
+                Summary::IsSilent(down.end.since(down.start))
+            }
             Some(down) if !down.is_over => Summary::IsDown(down.end.since(down.start)),
             Some(down) if down.end >= last_action && bars.iter().any(|bar| bar.is_in_outage) => {
-                summarize_after(Summary::WasDown(down.end.since(down.start)), &bars)
+                let length = down.end.since(down.start);
+                // An outage that is over must not hide that calls still fail.
+                let still_fails =
+                    bars.iter().rev().take_while(|bar| !bar.is_in_outage).any(|bar| bar.answer == Answer::Failed);
+                match (still_fails, has_lost_calls) {
+                    (true, _) => summarize(&bars, calls),
+                    (_, true) => Summary::WasDown(length),
+                    _ => Summary::WasSilent(length),
+                }
             }
-            _ => summarize(&bars),
+            _ => summarize(&bars, calls),
         };
         let last =
             calls.iter().filter(|call| call.ended.is_some()).max_by_key(|call| call.ended.as_ref().map(|end| end.0));
         let page = match last.map(|call| (call, recent.answer(call))) {
             None => Page::Nothing,
             Some((_, Answer::Failed)) => Page::Failed,
-            Some(_) if matches!(summary, Summary::IsDown(_)) => Page::Loading,
+            Some(_) if matches!(summary, Summary::IsDown(_) | Summary::IsSilent(_)) => Page::Loading,
             Some((call, answer)) => Page::Served {
                 content: call.copy.as_ref().and_then(|copy| copy.content.clone()),
                 is_old: answer == Answer::Old,
@@ -193,22 +221,17 @@ impl Visitors {
     }
 }
 
-/// An outage that is over must not hide that calls still fail.
-fn summarize_after(outage: Summary, bars: &[Bar]) -> Summary {
-    let later: Vec<Bar> = bars.iter().copied().filter(|bar| !bar.is_in_outage).collect();
-    let mut since = bars.iter().rev().take_while(|bar| !bar.is_in_outage);
-    if since.any(|bar| bar.answer == Answer::Failed) { summarize(&later) } else { outage }
-}
-
-fn summarize(bars: &[Bar]) -> Summary {
+fn summarize(bars: &[Bar], calls: &[CallView]) -> Summary {
     let ended: Vec<&Bar> = bars.iter().filter(|bar| bar.answer != Answer::Waiting).collect();
     let failed = ended.iter().filter(|bar| bar.answer == Answer::Failed).count();
     if failed > 0 {
         return Summary::SomeFail { failed, of: ended.len() };
     }
-    let waits: Vec<u64> = ended.iter().rev().take(LATEST).map(|bar| bar.wait.as_micros()).collect();
-    let mean = waits.iter().sum::<u64>().checked_div(waits.len() as u64);
-    mean.map_or(Summary::NoAnswerYet, |mean| Summary::Wait(Span::from_micros(mean)))
+    // The calls that began last and have an answer are only the quick ones.
+    let mut answered: Vec<&CallView> = calls.iter().filter(|call| served_at(call).is_some()).collect();
+    answered.sort_by_key(|call| served_at(call));
+    let waits = || answered.iter().rev().take(LATEST).filter_map(|call| Some(served_at(call)?.since(call.started)));
+    waits().min().zip(waits().max()).map_or(Summary::NoAnswerYet, |(least, most)| Summary::Wait { least, most })
 }
 
 pub(crate) fn queues(service: &Service, session: &Session) -> Vec<Queue> {

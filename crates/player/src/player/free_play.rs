@@ -110,7 +110,7 @@ fn act(free_play: &mut FreePlay, action: Action) -> Outcome {
     Ok(Response::Acted)
 }
 
-fn is_offered(free_play: &FreePlay, step: &Step) -> bool {
+pub(super) fn is_offered(free_play: &FreePlay, step: &Step) -> bool {
     free_play.picture().table.advice.offer.as_ref().is_some_and(|offer| offer.step == *step)
 }
 

@@ -33,6 +33,7 @@ use self::search::Search;
 use self::story::{MakeTable, Narration, Story};
 use self::task::{Decision, Task, Tasks};
 use crate::action::Action;
+use crate::advice::Step;
 use crate::board::backup;
 use crate::board::request::Request;
 use crate::free_play::FreePlay;
@@ -400,6 +401,9 @@ impl Player {
         match (sheet, &mut self.mode) {
             (Sheet::Restore(preview), _) => self.carry_out(Decision::Restore(preview)),
             (Sheet::Replace(_), _) => Ok(Response::Start(Task::ReplaceBackup)),
+            (Sheet::Undo(None), Mode::FreePlay(free_play)) if free_play::is_offered(free_play, &Step::UndoKill) => {
+                free_play.undo_kill().map(|()| Response::Nothing)
+            }
             (Sheet::Undo(rescue), Mode::FreePlay(free_play)) => free_play.undo(rescue).map(|()| Response::Nothing),
             (Sheet::Undo(_), _) => self.update_story(StoryMessage::UndoAnyway),
             (Sheet::Leave { message, .. }, _) => self.handle(*message),

@@ -165,6 +165,7 @@ words!(
     "nines" => Counted::Nines,
     "nines with independent failures" => Counted::IndependentNines,
     "dollars per TB" => Counted::DollarsPerTerabyte,
+    "servers" => Counted::Servers,
     "bytes in backups" => Counted::BackupBytes,
     "writes lost by the restore" => Counted::LostByRestore,
 );

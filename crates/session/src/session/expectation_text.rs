@@ -25,7 +25,9 @@ pub(super) enum Fact {
 /// The result of checking a condition. `at` is the time of the check, if the text should mention it.
 pub(super) fn result(condition: &Condition, is_met: bool, fact: Fact, at: Option<Span>) -> String {
     let is_cumulative = match condition {
-        Condition::Count { counted, .. } => !matches!(counted, Counted::StoredBytes | Counted::BackupBytes),
+        Condition::Count { counted, .. } => {
+            !matches!(counted, Counted::StoredBytes | Counted::BackupBytes | Counted::Servers)
+        }
         Condition::Availability { .. }
         | Condition::Latency { .. }
         | Condition::Acknowledged { .. }
@@ -254,6 +256,7 @@ pub(super) fn count(what: Counted, found: u64) -> Fact {
         Counted::StoredBytes => ("byte is stored", "bytes are stored"),
         Counted::Nines | Counted::IndependentNines => ("nine", "nines"),
         Counted::DollarsPerTerabyte => ("dollar per TB", "dollars per TB"),
+        Counted::Servers => ("server is in the cluster", "servers are in the cluster"),
         Counted::BackupBytes => ("byte is in backups", "bytes are in backups"),
         Counted::LostByRestore => ("write was lost by the restore", "writes were lost by the restore"),
     };

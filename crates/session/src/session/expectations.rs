@@ -468,6 +468,7 @@ fn count(session: &Session, view: &View, counted: Counted) -> u64 {
         Counted::RotFound => count(|kind| u64::from(matches!(kind, EventKind::RotFound { .. }))),
         Counted::RotRepaired => count(|kind| u64::from(matches!(kind, EventKind::RotRepaired { .. }))),
         Counted::WentAsync => count(|kind| u64::from(matches!(kind, EventKind::WentAsync { .. }))),
+        Counted::Servers => session.world.servers().count() as u64,
         Counted::BackupBytes => session.backups().iter().map(|backup| backup.stored_bytes).sum(),
         Counted::LostByRestore => last_recovery(session).map_or(0, |(recovery, _)| recovery.lost_writes),
         Counted::RefusedCommands => session.refused() as u64,

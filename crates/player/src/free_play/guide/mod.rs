@@ -9,14 +9,14 @@ pub(super) mod trial_run;
 mod website;
 mod without_acks;
 
-use replicarium_engine::world::{Command, EventKind};
+use replicarium_engine::world::Command;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use serde::{Deserialize, Serialize};
 
 use crate::advice::{Advice, Situation};
 use crate::board::Board;
-use crate::board::caption::{is_writing_twice, receivers};
+use crate::board::caption::{is_writing_twice, promoted_for_file, receivers};
 use crate::board::column::Column;
 use crate::board::monitor::Monitor;
 use crate::board::origin::is_website;
@@ -187,8 +187,9 @@ impl Guide {
             && !is_failing_over(now)
             && stored(now).next().is_some()
             && stored(now).all(|row| row.primary.is_some())
-            && since
-                .any(|event| matches!(event.kind, EventKind::Promoted { .. }) && !now.session.concerns_nobody(event))
+            && since.any(|event| {
+                promoted_for_file(&event.kind, now.session).is_some() && !now.session.concerns_nobody(event)
+            })
     }
 
     /// None if the guide has nothing to say, so that the usual advice applies.

@@ -139,7 +139,7 @@ impl<'a> Website<'a> {
             WebsiteStep::SpareCapacity
                 if self.service.state == ServiceState::Overloaded && self.service.shares_load =>
             {
-                Some(Advice::with_step("There was no spare capacity.", "Undo, and add some", Step::UndoKill))
+                Some(Advice::with_step("There was no spare capacity.", "Undo, and add capacity", Step::UndoKill))
             }
             _ => None,
         }
@@ -185,7 +185,7 @@ impl<'a> Website<'a> {
             return advice;
         }
         if !guide.commands(self.now).is_empty() && self.last_kill().is_some() && !self.has_felt_action() {
-            return Advice::default();
+            return Advice::hint("Watch the chart.");
         }
         if !guide.has_seen_problem {
             return self.kill("What if one of them dies?");

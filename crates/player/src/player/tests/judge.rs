@@ -270,7 +270,9 @@ impl<'a> Judge<'a> {
             ClusterFact::Electing => !self.is_at_rest && names().any(|name| self.leader(name).is_none()),
             ClusterFact::TookOver { servers, files } => {
                 let was_promoted = |one: &ServerId| {
-                    self.has_happened(|kind| matches!(kind, EventKind::Promoted { server, .. } if server == one))
+                    let is_of_file =
+                        |group| self.all_files().any(|file| self.session.world().group_of(file) == Some(group));
+                    self.has_happened(|kind| matches!(kind, EventKind::Promoted { server, group, .. } if server == one && is_of_file(*group)))
                 };
                 let is_led = |name: &String| self.leader(name).is_some_and(|leader| servers.contains(&leader));
                 servers.iter().all(|server| self.is_reachable(*server) && was_promoted(server))

@@ -19,7 +19,7 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
     let serve = |servers: &[ServerId]| !servers.is_empty() && servers.iter().all(|server| does(server, Duty::Serves));
     let verdict = || session.world().service_trouble(name).map(|trouble| trouble.verdict);
     match fact {
-        ServiceFact::Down | ServiceFact::AwaitsFailover => verdict() == Some(ServiceVerdict::Down),
+        ServiceFact::Down | ServiceFact::AwaitsFailover { .. } => verdict() == Some(ServiceVerdict::Down),
         ServiceFact::LacksFile(file) => described.reads.is_some_and(|read| session.file_name(read) == file),
         ServiceFact::Overloaded { active, .. } => {
             serve(active) && described.calls_per_second as usize > described.capacity.unwrap() as usize * active.len()

@@ -69,11 +69,11 @@ fn the_guide_shows_each_idea_in_the_run() {
     assert_eq!(visitor.take("Undo, and save it"), "The website is down.");
     visitor.take("Add a standby");
     visitor.take("Kill S2");
-    visitor.wait_until(|visitor| matches!(visitor.visitors().summary, Summary::WasDown(_)));
+    visitor.wait_until(|visitor| matches!(visitor.visitors().summary, Summary::WasSilent(_)));
     assert_eq!(visitor.take("More visitors"), "The standby on S3 took over. That is a failover.");
     assert_eq!(visitor.take("Share the load"), "Visitors queue at S3, while the standby does nothing.");
     assert_eq!(visitor.take("Kill S3"), "S1 and S3 share the visitors. That is redundancy for speed.");
-    assert_eq!(visitor.take("Undo, and add some"), "More visitors come than S1 can serve.");
+    assert_eq!(visitor.take("Undo, and add capacity"), "More visitors come than S1 can serve.");
     for label in ["Restart S2", "Add an instance", "Kill S3", "Read the nearest copy", "Change notes.txt"] {
         visitor.take(label);
     }
@@ -103,6 +103,19 @@ fn an_outage_shows_its_whole_length_even_if_a_write_succeeds_meanwhile() {
     let Summary::IsDown(length) = visitor.visitors().summary else { panic!("{:?}", visitor.visitors().summary) };
     assert!((2_900..3_100).contains(&(length.as_micros() / 1_000)), "{length:?}");
     assert_eq!(visitor.visitors().page, Page::Failed);
+}
+
+#[test]
+fn a_services_failover_is_not_told_as_that_of_a_file_and_a_replacement_is_no_standby() {
+    for instances in [1, 2] {
+        let mut visitor = without_guide();
+        visitor.give(visitor.service().with_instances(instances, None));
+        visitor.rest();
+        visitor.give(Command::Kill { server: S2 });
+        let captions = visitor.wait_until(|visitor| visitor.free_play().is_over()).join(" ");
+        assert!(!captions.contains("primary"), "{captions}");
+        assert_eq!(captions.contains("silence"), instances == 2, "{captions}");
+    }
 }
 
 #[test]

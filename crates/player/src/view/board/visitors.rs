@@ -68,13 +68,16 @@ fn summary(summary: Summary, service: &Service) -> (&'static str, String) {
     let subject = title(&service.name);
     match summary {
         Summary::NoVisitors => ("quiet", "No visitors".to_owned()),
-        Summary::NoAnswerYet => ("quiet", "The first visitors are on their way".to_owned()),
+        Summary::NoAnswerYet => ("quiet", "No visitor has an answer yet".to_owned()),
         Summary::IsDown(span) => ("bad", format!("{subject} has been down for {}", seconds(span))),
         Summary::WasDown(span) => ("bad", format!("{subject} was down for {}", seconds(span))),
         Summary::SomeFail { failed, of } => ("bad", format!("{failed} of the last {of} visitors got no page")),
-        Summary::Wait(span) => {
-            let wait = (milliseconds(span) / 10.0).round().max(1.0) * 10.0;
-            (if wait > SLOW_MS { "risk" } else { "safe" }, format!("Visitors wait {wait} ms"))
+        Summary::IsSilent(span) => ("risk", format!("No answer for {}", seconds(span))),
+        Summary::WasSilent(span) => ("risk", format!("No answer for {}, but nobody was turned away", seconds(span))),
+        Summary::Wait { least, most } => {
+            let [least, most] = [least, most].map(|span| (milliseconds(span) / 10.0).round().max(1.0) * 10.0);
+            let waits = if most > 1.5 * least { format!("{least} to {most}") } else { most.to_string() };
+            (if most > SLOW_MS { "risk" } else { "safe" }, format!("Visitors wait {waits} ms"))
         }
     }
 }

@@ -51,7 +51,7 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
         Sheet::Undo(_) => html! {
             <>
                 <p>{ "A demo is one run without undos. It would leave out the captions that you have added since your last action." }</p>
-                <p>{ "To show both outcomes, share this demo first. Or keep the action, and repeat the story with another file." }</p>
+                <p>{ "To show both outcomes, share this demo first. Or keep the action, and repeat the story with another file or server." }</p>
             </>
         },
     };
@@ -90,7 +90,7 @@ fn website_recap(buttons: Html) -> Html {
                 <li>{ "A " }<b>{ "standby" }</b>{ " takes over once a failure is noticed." }</li>
                 <li>{ "Instances that " }<b>{ "share the load" }</b>{ " serve more visitors, and need spare capacity for a failure." }</li>
                 <li>{ "The " }<b>{ "nearest copy" }</b>{ " is quick, but may be behind." }</li>
-                <li>{ "Whatever all instances depend on is a " }<b>{ "single point of failure" }</b>{ "." }</li>
+                <li>{ "A file with one copy is a " }<b>{ "single point of failure" }</b>{ ", however many instances read it." }</li>
             </ul>
             <div class="actions">
                 <a class="button next" href="#/course/keep-the-website-up" data-testid="guide-challenge">{ "Next: A graded challenge" }</a>
