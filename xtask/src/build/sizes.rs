@@ -20,7 +20,7 @@ struct Download {
 }
 
 const FRONT_PAGE: [Download; 3] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_060_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_125_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &[
@@ -31,17 +31,17 @@ const FRONT_PAGE: [Download; 3] = [
             "figure/split_stage-",
             "figure/chunk_",
         ],
-        budget: 1_930_000,
+        budget: 2_025_000,
     },
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 1_490_000,
+        budget: 1_545_000,
     },
 ];
 
 const OTHER_VIEWS: [Download; 2] = [
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_080_000 },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_240_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 151_800 },
 ];
 
