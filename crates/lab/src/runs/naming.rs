@@ -20,7 +20,10 @@ pub(super) fn branch_name(current: &Session, session: &Session) -> String {
     }
     let added = new.overrides.strip_prefix(old.overrides.as_slice()).and_then(<[_]>::last);
     let changed = added.or_else(|| new.overrides.iter().rev().find(|set| !old.overrides.contains(set)));
-    if let Some(all @ [_, _, ..]) = new.overrides.strip_prefix(old.overrides.as_slice()) {
+    // A change of protocol also moves the old protocol's settings aside, which is not worth naming.
+    if let Some(all @ [_, _, ..]) = new.overrides.strip_prefix(old.overrides.as_slice())
+        && all.iter().all(|set| !["protocol", "protocol.name"].contains(&set.key.as_str()))
+    {
         return all.iter().map(|set| labels::setting(new, set)).collect::<Vec<_>>().join(" and ");
     }
     match changed {
