@@ -125,7 +125,7 @@ test("SCORM 1.2: a whole course with long attempts still fits, and what is solve
   const again = await enter();
   await within(page(again))("lesson-one-copy").getByText("finished, all correct").waitFor();
   assert.equal(await page(again).locator("progress").first().getAttribute("value"), String(solved.length));
-  await until(async () => Number(await again.evaluate(() => read("cmi.core.score.raw"))) === (100 * solved.length) / ids.length, "the score is set");
+  await until(async () => Number(await again.evaluate(() => read("cmi.core.score.raw"))) === Math.round((10_000 * solved.length) / ids.length) / 100, "the score is set");
   await again.context().close();
 });
 
