@@ -137,10 +137,12 @@ fn the_lint_knows_the_files_beside_an_exercise_and_its_format_version() {
     let ended = replicarium(&["lint", &format!("{course}/the-flood.toml")]);
     assert_eq!(ended.code, Some(0), "{}", ended.out);
     assert!(ended.err.contains("to check keep-the-dose too, lint the whole folder"), "{}", ended.err);
-    for (name, text) in [("a.toml", LESSON.replacen("version = 1", "", 1)), ("course.toml", "version = '1'".to_owned())]
-    {
+    for (name, text, advice) in [
+        ("a.toml", LESSON.split_once('\n').expect("it has lines").1, "write version = 2"),
+        ("course.toml", "version = '1'", "write version = 1"),
+    ] {
         let ended = replicarium(&["lint", &file(&format!("lint-version/{name}"), text.as_bytes())]);
-        assert!(ended.out.contains("write version = 1"), "{}", ended.out);
+        assert!(ended.out.contains(advice), "{}", ended.out);
     }
 }
 

@@ -197,7 +197,7 @@ fn a_design_that_passes_only_its_earlier_revision_gets_a_note() {
     };
     let crowded = notes("crowded", "['A', 'F', 'F', 'F', 'F']");
     assert!(
-        crowded.contains("passes only revision 2, and would fail revision 3") && crowded.contains("Zone F"),
+        crowded.contains("passes only revision 2, and would fail revision 4") && crowded.contains("Zone F"),
         "{crowded}"
     );
     assert!(!notes("spread", "['A', 'A', 'B', 'B', 'C']").contains("passes only"));

@@ -200,7 +200,7 @@ fn a_moodle_draft_counts_only_on_request() {
     let download = zip("drafts.zip", &[("Student A_11_assignsubmission_file/a.toml", &partial())]);
     let row = &grade(&download, &["--roster", &roster, "--drafts", "--format", "json"]).json()[0];
     assert_eq!(row["grade"]["score"], 1);
-    assert_eq!(row["notes"][0], "Uploaded as a draft, and never submitted.");
+    assert_eq!(row["notes"][1], "Uploaded as a draft, and never submitted.");
     assert!(with_column("draft", "Status", "No submission", "moodle").err.contains("but there is a file"));
 }
 

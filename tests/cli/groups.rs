@@ -35,7 +35,8 @@ fn each_member_of_a_moodle_group_gets_its_grade() {
     ];
     let rows = run("moodle", &roster, files, &["--format", "json"]).json();
     assert_eq!(results(&rows, "moodleId"), ["15 3", "14 1", "11 3", "13 3", "12 missing"]);
-    let notes = ["Submitted by the group \"Red\".", "Identical to the submission of Student E."];
+    let revision = "Graded against revision 1; the current revision is 2.";
+    let notes = [revision, "Submitted by the group \"Red\".", "Identical to the submission of Student E."];
     assert_eq!(rows[2]["notes"], serde_json::json!(notes));
     let csv = run("moodle", &roster, files, &["--format", "moodle"]).out;
     for row in ["Participant 13,Student C,C@example.org,,,100,", "Participant 12,Student B,B@example.org,,,,100,"] {

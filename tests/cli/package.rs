@@ -92,7 +92,7 @@ fn an_exercise_with_any_file_name_is_packed_under_a_short_name_and_its_submissio
     for (name, id) in [("Week 3", "week-3"), ("übung_1.2", "ubung-1-2")] {
         let exercise = folder.join(format!("{name}.toml"));
         let submission = folder.join("submission.toml");
-        fs::write(&exercise, include_str!("../../exercises/lose-an-ok.toml")).unwrap();
+        fs::write(&exercise, include_str!("../../exercises/revisions/1/lose-an-ok.toml")).unwrap();
         let exercise = exercise.to_str().unwrap();
         let ended = replicarium(&["package", site.to_str().unwrap(), exercise, "--to", to.to_str().unwrap()]);
         assert!(ended.code == Some(0) && ended.err.contains(&format!("short name {id}")), "{}", ended.err);

@@ -7,11 +7,14 @@ import { within } from "./browser.mjs";
 
 export const CHALLENGE = "lose-an-ok";
 
-const SOLUTION = readFileSync(new URL(`../fixtures/released/fa610d4f/submissions/${CHALLENGE}.toml`, import.meta.url), "utf8");
+/** An unfinished try at an earlier revision would start again. */
+const REVISION = "revision = 2";
+const SOLUTION = readFileSync(new URL(`../fixtures/released/fa610d4f/submissions/${CHALLENGE}.toml`, import.meta.url), "utf8")
+  .replace("revision = 1", REVISION);
 
 /** The progress of a student who has solved the challenge but not handed it in. */
 export const solvedAttempt = () =>
-  `progress = 1\n\n[exercise."${CHALLENGE}"]\nseed = 61\nstep = "work"\ndone = false\ntries = 0\n` +
+  `progress = 1\n\n[exercise."${CHALLENGE}"]\nseed = 61\n${REVISION}\nstep = "work"\ndone = false\ntries = 0\n` +
   `attempt = ${JSON.stringify(SOLUTION)}\nanswers = {  }\n`;
 
 /** The text that a platform stored for a student in the first format. */

@@ -16,7 +16,7 @@ use crate::exercise::overrides::set;
 use crate::exercise::pace::{Observation, Pace, SPEEDS};
 use crate::exercise::question::{Moment, MomentOf, PossibleAnswer, Question};
 use crate::exercise::variant::{self, Variant};
-use crate::exercise::{Exercise, Kind, Teacher, Trial};
+use crate::exercise::{EXERCISE_VERSION, Exercise, Kind, Teacher, Trial};
 use crate::format::fields::{ReadError, all, at_most, check_text, check_version, commands, expectations, overrides};
 use crate::format::form::{
     AllowForm, AnswerForm, AuditForm, CriterionForm, ExerciseForm, LimitsForm, MomentForm, ObserveForm, QuestionForm,
@@ -106,7 +106,7 @@ impl Exercise {
         let syntax_error = || Document::parse(file, source, &[], &[]).err().map(ExerciseError::from);
         let filled = variant::fill(file, source, variant).map_err(|error| syntax_error().unwrap_or(error))?;
         let document = Document::parse(file, &filled, &[], &[])?;
-        check_version(&document)?;
+        check_version(&document, EXERCISE_VERSION)?;
         // The other fields may use the scenario's names. If it is missing or malformed, reading the whole says so.
         let scenario = document.read().ok().map(|form: ScenarioField| form.scenario.scenario(file, &filled, &document));
         let scenario = scenario.transpose()?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use replicarium::exercise::progress::{Draft, Learner, Progress, Step};
-use replicarium::exercise::{BUILT_IN, CourseSubmission, Exercise, Submission, grade, text_of};
+use replicarium::exercise::{BUILT_IN, CourseSubmission, Exercise, Submission, grade};
 
 use super::tab::{Tab, read};
 use crate::class::file;
@@ -79,7 +79,8 @@ fn the_first_release_keeps_every_step_answer_and_attempt() {
     assert_eq!(attempt.commands.len(), 3);
     // The file doesn't say whether this attempt is the one that solved it.
     assert_eq!((tab.standing("lose-an-ok").is_done(), tab.standing("lose-an-ok").score()), (true, None));
-    let exercise = Exercise::parse("lose-an-ok.toml", text_of("lose-an-ok").expect("it exists")).expect("it is valid");
+    let source = include_str!("../../../exercises/revisions/1/lose-an-ok.toml");
+    let exercise = Exercise::parse("lose-an-ok.toml", source).expect("it is valid");
     tab.progress.regrade_attempt(&tab.learner, &attempt, &grade(&exercise, &attempt).expect("it can be graded"));
     assert!(tab.standing("lose-an-ok").has_passed());
     assert_eq!(read(&tab.progress.text()), tab.progress);

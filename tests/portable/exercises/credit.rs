@@ -7,7 +7,11 @@ pub(super) fn current(id: &str) -> Exercise {
 }
 
 pub(super) fn first_revision(id: &str) -> Exercise {
-    let (_, text) = EARLIER_REVISIONS.iter().find(|(name, _)| *name == revision_name(id, 1)).expect("it is kept");
+    revision(id, 1)
+}
+
+pub(super) fn revision(id: &str, number: u32) -> Exercise {
+    let (_, text) = EARLIER_REVISIONS.iter().find(|(name, _)| *name == revision_name(id, number)).expect("it is kept");
     Exercise::parse(&format!("{id}.toml"), text).expect("it parses")
 }
 
@@ -73,20 +77,22 @@ fn three_of_four_criteria_score_more_than_two() {
             graded(&exercise, &format!("set = ['protocol.write_quorum = {w}', 'protocol.read_quorum = {r}']")).score
         })
     };
-    assert_eq!(scores(current("size-the-quorums")), [3, 2]);
+    assert_eq!(scores(current("size-the-quorums")), [4, 3]);
     assert_eq!(scores(first_revision("size-the-quorums")), [2, 2]);
 }
 
 #[test]
-fn a_design_that_makes_any_progress_gets_the_points_of_every_criterion_that_it_meets() {
+fn a_safe_design_gets_the_points_of_every_criterion_that_it_meets_and_any_other_those_that_it_achieved() {
     crate::parallel::for_each(
         crate::depth::sample(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), 3),
         |exercise| {
             for trial in &exercise.wrong {
                 let met = || exercise.criteria.iter().filter(|one| !trial.misses.contains(&one.id));
-                let expected = if met().all(|one| one.already) { 0 } else { met().map(|one| one.points).sum() };
+                let achieved: u32 = met().filter(|one| !one.already).map(|one| one.points).sum();
+                let all = if achieved == 0 { 0 } else { met().map(|one| one.points).sum() };
                 let grade = grade(&exercise, &Submission::of(&exercise, Some(trial))).expect("it is graded");
-                assert_eq!(grade.score, expected, "{}: {}", exercise.id, trial.title);
+                let least = if super::safety::is_safe(&grade) { all } else { achieved };
+                assert!((least..=all).contains(&grade.score), "{}: {}", exercise.id, trial.title);
             }
         },
     );

@@ -125,7 +125,8 @@ fn budget(draw: &mut Draw) -> Marks {
 fn storm(draw: &mut Draw) -> Marks {
     let acks = draw.acks(&["none", "1", "1", "1", "2", "all"]);
     let mut is_harmless = true;
-    match draw.pick(&[0, 1, 2, 3, 4]) {
+    let mut is_open = false;
+    match draw.pick(&[0, 1, 2, 3, 4, 5]) {
         0 => {
             is_harmless = ["on disk", "applied"]
                 .contains(&draw.set("protocol.ack_when", &["received", "in memory", "on disk", "applied"]));
@@ -136,10 +137,11 @@ fn storm(draw: &mut Draw) -> Marks {
             (is_harmless, _) = (false, draw.set("protocol.when_short", &timeouts));
         }
         3 => drop(draw.set("protocol.window", &[2, 7, 100])),
-        _ => drop(draw.millis("policy.scrub_every", &[70, 3_000])),
+        4 => is_open = draw.set("protocol.min_in_sync", &[2, 3]) > 1,
+        _ => is_open = draw.set("policy.failover", &["automatic", "manual"]) == "manual",
     }
     let is_majority = acks == Some(1);
-    vec![("all", decided(is_majority && is_harmless, !is_majority || !is_harmless))]
+    vec![("all", decided(is_majority && is_harmless, !is_majority || !is_harmless).filter(|_| !is_open))]
 }
 
 fn standby(draw: &mut Draw) -> Marks {
@@ -264,6 +266,18 @@ fn designs(exercise: &Exercise) -> impl Iterator<Item = (Submission, Marks)> {
             draw.settings.into_iter().map(|(key, value)| Override { key: key.to_owned(), value }).collect();
         exercise.varied(&overrides).ok().map(|_| (Submission { overrides, ..Submission::new(exercise) }, marks))
     })
+}
+
+/// Every value that the statement draws for a setting. Of the placements, it takes a few.
+pub(super) fn setting_values(exercise: &Exercise) -> Vec<Override> {
+    let mut values: Vec<Override> = Vec::new();
+    for setting in designs(exercise).take(200).flat_map(|(submission, _)| submission.overrides) {
+        let known = values.iter().filter(|known| known.key == setting.key).count();
+        if known < 10 && !values.contains(&setting) {
+            values.push(setting);
+        }
+    }
+    values
 }
 
 fn is_met(grade: &Grade, id: &str) -> bool {

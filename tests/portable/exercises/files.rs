@@ -53,11 +53,12 @@ fn the_course_map_matches_the_exercises() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("exercises/course.toml");
     let source = fs::read_to_string(&path).expect("it is there");
     let course = Course::read("course.toml", &source).expect("it reads well").with(&all());
+    let text = course.text() + &source[source.find("\n[needs]").expect("it names the lessons that challenges need")..];
     if std::env::var_os("REPLICARIUM_BLESS").is_some() {
-        fs::write(&path, course.text()).expect("it can be written");
+        fs::write(&path, text).expect("it can be written");
         return;
     }
-    assert_eq!(source, course.text(), "run it once with REPLICARIUM_BLESS=1");
+    assert_eq!(source, text, "run it once with REPLICARIUM_BLESS=1");
     Course::read("course.toml", &source).expect("each part that a lesson names is there");
 }
 

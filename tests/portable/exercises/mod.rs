@@ -15,9 +15,15 @@ mod files;
 mod guessing;
 #[cfg(not(target_arch = "wasm32"))]
 mod lessons;
+#[cfg(not(target_arch = "wasm32"))]
+mod prerequisites;
 mod rules;
 #[cfg(not(target_arch = "wasm32"))]
+mod safety;
+#[cfg(not(target_arch = "wasm32"))]
 mod searched;
+#[cfg(not(target_arch = "wasm32"))]
+mod stated_numbers;
 #[cfg(not(target_arch = "wasm32"))]
 mod tasks;
 

@@ -67,6 +67,23 @@ fn the_grade_says_if_the_budget_did_not_cover_every_single_fault() {
 }
 
 #[test]
+fn only_a_file_of_version_2_gets_the_whole_search_and_audit() {
+    let search = "search = { kinds = ['disk-loss', 'partition'], faults = 2, schedules = 20 }\n";
+    for (check, design) in
+        [(search, "set = ['protocol.acks = all']"), ("audit = { keeps = ['data'], time = '200 ms' }\n", "")]
+    {
+        assert!(graded(&with(check), design).passed, "{check}");
+        let text = format!("{SCRIPTED}{check}").replacen("version = 1", "version = 2", 1);
+        let exercise = Exercise::parse("kept.toml", &text).expect("it parses");
+        let mut grading =
+            Grading::new(&exercise, &submission(&exercise, design), &Secret::default()).expect("it belongs");
+        while grading.step().expect("it can be graded").is_some() {}
+        let (_, run) = grading.take_counterexamples().pop().expect("a failing run");
+        assert_eq!(run.session.ledger().rows[0].verdict, Verdict::LostAcknowledged, "{check}");
+    }
+}
+
+#[test]
 fn the_search_begins_after_the_students_commands() {
     let attempt = "set = ['protocol.acks = all']\nat = [{ time = '100 ms', kill = ['S2', 'S3'] }]";
     let grade = graded(&with(SEARCH), attempt);

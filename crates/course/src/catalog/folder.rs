@@ -98,7 +98,7 @@ mod tests {
         for (files, expected) in [
             (vec![], "mine, the whole file: expected 1 to 200 exercises"),
             (vec![file("Über.toml", EXERCISE), file("uber.toml", EXERCISE)], "have the same short name, uber"),
-            (vec![file("a.toml", &wrong)], "a.toml, line 6, minutes: "),
+            (vec![file("a.toml", &wrong)], "a.toml, line 7, minutes: "),
             (vec![file("a.toml", EXERCISE), file("course.toml", map)], "there is no gone.toml"),
             (vec![file("a.toml", &"#".repeat(COURSE_SIZE_LIMIT_BYTES + 1))], "expected at most 2097152 bytes"),
         ] {

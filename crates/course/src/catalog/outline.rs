@@ -28,6 +28,7 @@ pub struct Outline {
     parts: Vec<Part>,
     items: Vec<Item>,
     weights: BTreeMap<String, u32>,
+    needs: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -60,6 +61,8 @@ struct CourseForm {
     exercise: Vec<EntryForm>,
     #[serde(default)]
     weights: BTreeMap<String, Whole<u32, 0, 100>>,
+    #[serde(default)]
+    needs: BTreeMap<String, String>,
 }
 
 #[derive(Deserialize)]
@@ -96,7 +99,7 @@ impl Outline {
             return Err(ExerciseError::TooBig { file: file.to_owned(), size: source.len(), limit });
         }
         let document = Document::parse(file, source, &[], &[])?;
-        check_version(&document)?;
+        check_version(&document, 1)?;
         let form: CourseForm = document.read()?;
         Ok(form.outline(file).map_err(|problem| document.locate(problem))?)
     }
@@ -127,6 +130,12 @@ impl Outline {
     #[must_use]
     pub fn weight(&self, id: &str) -> u32 {
         self.weights.get(id).copied().unwrap_or(1)
+    }
+
+    /// The short name of the lesson that explains what a challenge needs.
+    #[must_use]
+    pub fn needs(&self, id: &str) -> Option<&str> {
+        self.needs.get(id).map(String::as_str)
     }
 
     /// An exercise's weighted points, if this is the file that [`Self::published`] wrote.
@@ -182,6 +191,12 @@ impl Outline {
         }
         for (id, weight) in &self.weights {
             let _ = writeln!(text, "{} = {weight}", toml_string(id));
+        }
+        if !self.needs.is_empty() {
+            text.push_str("\n[needs]\n");
+        }
+        for (id, lesson) in &self.needs {
+            let _ = writeln!(text, "{} = {}", toml_string(id), toml_string(lesson));
         }
         Ok(text)
     }
@@ -289,8 +304,18 @@ impl CourseForm {
             }
             weights.insert(id, weight.0);
         }
+        let mut needs = BTreeMap::new();
+        for (name, lesson) in &self.needs {
+            let is_unknown = |name: &&String| items.iter().all(|item| item.id != short_name(name));
+            if let Some(unknown) = [name, lesson].into_iter().find(is_unknown) {
+                let message = format!("the course has no exercise {}; list it, or remove this line", quoted(unknown));
+                return Err(Problem::new(format!("needs.{name}"), message));
+            }
+            needs.insert(short_name(name), short_name(lesson));
+        }
         let parts = self.part.into_iter().map(|part| Part { name: part.name, about: part.about }).collect();
-        let outline = Outline { file: file.to_owned(), title: self.title, about: self.about, parts, items, weights };
+        let outline =
+            Outline { file: file.to_owned(), title: self.title, about: self.about, parts, items, weights, needs };
         outline.check()?;
         Ok(outline)
     }
@@ -348,6 +373,7 @@ mod tests {
             ("exercises = ['a', 'a']", "line 3, exercises[2]: a is also listed as exercises[1]"),
             ("exercises = ['a']\n[weights]\nb = 2", "line 5, weights.b: the course has no exercise \"b\""),
             ("exercises = ['a']\n[weights]\na = 1.5", "a whole number from 0 to 100"),
+            ("exercises = ['a']\n[needs]\na = 'b'", "line 5, needs.a: the course has no exercise \"b\""),
             ("exercises = ['a']\n[weights]\na = 0", "a weight above 0"),
             ("exercises = ['a']\n[[exercise]]\nid = 'b'", "and not both"),
         ] {

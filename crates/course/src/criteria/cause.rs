@@ -11,35 +11,53 @@ use replicarium_scenario::{Condition, Counted, Expectation, RecoveryMeasure};
 use replicarium_session::Session;
 use replicarium_session::analysis::CauseSearch;
 
+/// What was `found`, with its cause. A lost write comes first, because it says more than the count of losses.
+pub(crate) fn explained(session: &Session, expectation: &Expectation, found: &str) -> String {
+    let mut then = session.clone();
+    then.seek(then.start() + expectation.at);
+    let lost = match &expectation.condition {
+        Condition::Verdict { file, .. } => loss(&then, file.as_deref()),
+        Condition::Count { counted: Counted::LostFiles, .. } => loss(&then, None),
+        _ => None,
+    };
+    match lost {
+        Some(lost) => format!("{lost} {found}"),
+        None => of(&then, expectation).map_or_else(|| found.to_owned(), |cause| format!("{found} {cause}")),
+    }
+}
+
+/// The first of several sentences. The ledger's later ones give advice, which a challenge may not allow.
+pub(crate) fn first_sentence(text: &str) -> &str {
+    text.split_once(". ").map_or(text, |(first, _)| first).trim_end_matches('.')
+}
+
 /// A sentence or two on the cause, if the run has one to name.
-pub(crate) fn of(session: &Session, expectation: &Expectation) -> Option<String> {
-    let mut session = session.clone();
-    session.seek(session.start() + expectation.at);
-    if let Some((operation, at)) = excess_ack(&session, &expectation.condition) {
-        return acknowledgement(&session, operation, at);
+fn of(session: &Session, expectation: &Expectation) -> Option<String> {
+    if let Some((operation, at)) = excess_ack(session, &expectation.condition) {
+        return acknowledgement(session, operation, at);
     }
     match &expectation.condition {
-        Condition::Verdict { file, .. } => loss(&session, file.as_deref()),
-        Condition::Count { counted: Counted::LostFiles, .. } => loss(&session, None),
-        Condition::Count { counted: Counted::StaleReads | Counted::CorruptReads, .. } => read(&session),
+        Condition::Verdict { file, .. } => survival(session, file.as_deref()),
+        Condition::Count { counted: Counted::LostFiles, .. } => survival(session, None),
+        Condition::Count { counted: Counted::StaleReads | Counted::CorruptReads, .. } => read(session),
         Condition::Count { counted: Counted::Refused | Counted::Unknown, .. }
         | Condition::Read { .. }
-        | Condition::Availability { .. } => last_failure(&session, |_| true),
-        Condition::Acknowledged { .. } => last_failure(&session, |kind| kind != OperationKind::Read),
+        | Condition::Availability { .. } => last_failure(session, |_| true),
+        Condition::Acknowledged { .. } => last_failure(session, |kind| kind != OperationKind::Read),
         Condition::Count { counted: Counted::Promotions | Counted::Suspicions, .. } => {
             // Earlier suspicions may be of replicas, which cause no promotion.
-            let promotion = events(&session)
+            let promotion = events(session)
                 .find(|event| matches!(event.kind, EventKind::BecamePrimary { .. }) && event.at > session.start());
-            let mut suspicions = events(&session).filter(|event| matches!(event.kind, EventKind::Suspected { .. }));
+            let mut suspicions = events(session).filter(|event| matches!(event.kind, EventKind::Suspected { .. }));
             let event = match promotion {
                 Some(promotion) => suspicions.take_while(|event| event.at <= promotion.at).last(),
                 None => suspicions.next(),
             }?;
-            Some(format!("At {}: {}", clock(&session, event.at), session.sentence(&event)))
+            Some(format!("At {}: {}", clock(session, event.at), session.sentence(&event)))
         }
-        Condition::Latency { kind: OperationKind::Write, .. } => last_acks(&session),
-        Condition::Latency { .. } => failover(&session),
-        Condition::Recovery { measure, .. } => restore(&session, *measure),
+        Condition::Latency { kind: OperationKind::Write, .. } => last_acks(session),
+        Condition::Latency { .. } => failover(session),
+        Condition::Recovery { measure, .. } => restore(session, *measure),
         _ => None,
     }
 }
@@ -109,15 +127,21 @@ fn acknowledgement(session: &Session, write: OperationId, at: Time) -> Option<St
     None
 }
 
-/// How a file was lost, or else why it survived.
+/// How a file was lost, if it was.
 fn loss(session: &Session, file: Option<&str>) -> Option<String> {
+    let mut rows = session.ledger().rows.into_iter().filter(|row| file.is_none_or(|file| row.name == file));
+    let lost = rows.find(|row| row.verdict == Verdict::LostAcknowledged)?;
+    Some(CauseSearch::new(session, &lost.name).ok()?.explanation().summary.clone())
+}
+
+/// Why a file survived. Without a name, the run must have only one.
+fn survival(session: &Session, file: Option<&str>) -> Option<String> {
     let mut rows = session.ledger().rows;
     rows.retain(|row| file.is_none_or(|file| row.name == file));
-    match (rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged), rows.as_slice()) {
-        (Some(lost), _) => Some(CauseSearch::new(session, &lost.name).ok()?.explanation().summary.clone()),
-        (None, [only]) => Some(only.reason.clone()),
-        (None, _) => None,
-    }
+    let [only] = rows.as_slice() else { return None };
+    let reason = first_sentence(&only.reason);
+    let begins_with_version = only.acknowledged.is_some_and(|version| reason.starts_with(&version.to_string()));
+    Some(if begins_with_version { format!("{} {reason}.", only.name) } else { format!("{reason}.") })
 }
 
 /// The session forgets old operations, so this looks at the moment at which it ended.
@@ -172,7 +196,12 @@ fn last_acks(session: &Session) -> Option<String> {
         }
     }
     let (server, count) = counts.into_iter().max_by_key(|(_, count)| *count)?;
-    let subject = if writes == 1 { "The write".to_owned() } else { format!("{count} of the {writes} writes") };
+    let subject = match writes {
+        1 => "The write",
+        _ if count == writes => "Every write",
+        _ if 2 * count > writes => "Most writes",
+        _ => "Some writes",
+    };
     Some(format!("{subject} had to wait for an ack from {server}."))
 }
 

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use replicarium_engine::notation::exact;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Condition, Counted, Expectation, Override, Scenario, TimedCommand};
-use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Fault, Harm, HarmDone, Progress};
+use replicarium_session::analysis::{Audit, AuditFindings, Finding, Harm, HarmDone, Progress};
 use replicarium_session::{Fulfilment, Session};
 
+use crate::criteria::depth::Depth;
 use crate::criteria::fault_search::FaultSearch;
 use crate::criteria::key_moment::is_about_nines;
 use crate::criteria::result::{Counterexample, CriterionResult};
@@ -26,6 +27,7 @@ pub(crate) struct CriterionCheck {
     /// The learner's commands.
     commands: Vec<TimedCommand>,
     tolerance: Option<Tolerance>,
+    depth: Depth,
     /// Whether the cause is named for a success too.
     is_break: bool,
     hides_goal: bool,
@@ -89,6 +91,7 @@ impl CriterionCheck {
             moments,
             commands: commands.to_vec(),
             tolerance: rules.tolerance.clone(),
+            depth: rules.depth,
             is_break: exercise.kind == Kind::Break,
             hides_goal,
             search,
@@ -118,7 +121,7 @@ impl CriterionCheck {
         let audit = |attempt: &Attempt| {
             let audited = criterion.audit.as_ref()?;
             let session = attempt.at(audited.at);
-            Some(Stage::Auditing(Box::new(audited.begin(&session)), Box::new(session)))
+            Some(Stage::Auditing(Box::new(self.depth.audit(&session, audited.pairs)), Box::new(session)))
         };
         let (sentences, next) = match self.stage.take().unwrap_or_else(|| Stage::Running(Box::new(begin()))) {
             Stage::Running(mut running) => {
@@ -156,11 +159,13 @@ impl CriterionCheck {
                 let audited = criterion.audit.as_ref()?;
                 if audit.go_on(|| false).is_some() {
                     (Vec::new(), Some(Stage::Auditing(audit, session)))
-                } else if let Some((found, faults, done)) =
-                    harm_found(&audit.finish(), &audited.harms, audited.own_links)
-                {
-                    let run = Counterexample { session: evidence::of_harm(*session, &faults, &done), from: audited.at };
-                    return Some(self.name_case(CriterionResult::Missed(found, Some(Box::new(run))), seed));
+                } else if let Some((finding, done)) = harm_found(&audit.finish(), &audited.harms, audited.own_links) {
+                    let session = match audit.writes_in_flight(&finding) {
+                        Some(writes) => evidence::of_lost_write(*session, &finding.faults, &writes),
+                        None => evidence::of_harm(*session, &finding.faults, &done),
+                    };
+                    let run = Some(Box::new(Counterexample { session, from: audited.at }));
+                    return Some(self.name_case(CriterionResult::Missed(finding.sentence, run), seed));
                 } else {
                     (vec![audited.sentence()], None)
                 }
@@ -208,7 +213,7 @@ impl CriterionCheck {
         let CriterionResult::Missed(mut found, run) = result else { return result };
         if self.moments.len() > 1 {
             let (criterion, _) = &self.moments[self.done % self.moments.len()];
-            found = format!("The failure came at {}. {found}", Time::ZERO + criterion.begins_at());
+            found = format!("{found} The failure came at {}.", Time::ZERO + criterion.begins_at());
         }
         let found = match self.seeds.len() {
             0 | 1 => found,
@@ -257,13 +262,20 @@ impl Criterion {
         let mut sentences: Vec<String> = Vec::new();
         for (expectation, result) in self.expectations.iter().zip(session.judge(&self.expectations)) {
             let found = if hides_goal { session.observation(expectation, &result) } else { result.sentence };
+            let is_of_shards =
+                matches!(expectation.condition, Condition::Copies { .. }) && session.description().splits_files();
+            let found = if is_of_shards {
+                found.replace("fresh copies", "current shards").replace("fresh copy", "current shard")
+            } else {
+                found
+            };
             if result.fulfilment != Fulfilment::Met {
                 return Err(narration::narrate(missed(session, expectation, found, run()), Some(expectation)));
             }
             sentences.push(found);
         }
-        if explains_success {
-            sentences.extend(self.expectations.first().and_then(|first| cause::of(session, first)));
+        if explains_success && let Some(first) = self.expectations.first() {
+            sentences[0] = cause::explained(session, first, &sentences[0]);
         }
         if self.invariants {
             if let Some(violation) = session.violations().first() {
@@ -306,19 +318,12 @@ fn missed(
             None => CriterionResult::Missed(found, None),
         };
     }
-    match (&expectation.condition, cause::of(session, expectation)) {
-        // Watching a run would not explain a price.
-        (Condition::Count { counted: Counted::DollarsPerTerabyte, .. }, _) => CriterionResult::Missed(found, None),
-        (_, Some(cause)) => CriterionResult::Missed(format!("{found} {cause}"), run),
-        (_, None) => CriterionResult::Missed(found, run),
-    }
+    // Watching a run would not explain a price.
+    let is_price = matches!(expectation.condition, Condition::Count { counted: Counted::DollarsPerTerabyte, .. });
+    CriterionResult::Missed(cause::explained(session, expectation, &found), run.filter(|_| !is_price))
 }
 
 impl Audited {
-    fn begin(&self, session: &Session) -> Audit {
-        Audit::idle_only(session, AuditSettings { pairs: self.pairs, ..AuditSettings::default() })
-    }
-
     fn sentence(&self) -> String {
         let faults = if self.pairs { "No fault and no pair of faults" } else { "No single fault" };
         let harms: Vec<&str> = self.harms.iter().map(|harm| harm_phrase(*harm)).collect();
@@ -326,23 +331,24 @@ impl Audited {
     }
 }
 
-/// Describes the first of these harms that an audit found, and returns the faults that cause it. Cutting a client's own
-/// link counts only with `own_links`, because it says nothing about the cluster.
-fn harm_found(report: &AuditFindings, harms: &[Harm], own_links: bool) -> Option<(String, Vec<Fault>, HarmDone)> {
+/// The first of these harms that an audit found, with its finding. Cutting a client's own link counts only with
+/// `own_links`, because it says nothing about the cluster.
+fn harm_found(report: &AuditFindings, harms: &[Harm], own_links: bool) -> Option<(Finding, HarmDone)> {
     let is_relevant = |done: &HarmDone| harms.contains(&done.harm) && (own_links || done.client.is_none());
     if let Some(done) = report.already.iter().find(|done| is_relevant(done)) {
-        return Some((format!("Even without a fault, the cluster {}.", done.describe()), Vec::new(), done.clone()));
+        let sentence = format!("Even without a fault, the cluster {}.", done.describe());
+        return Some((Finding { faults: Vec::new(), harms: vec![done.clone()], sentence }, done.clone()));
     }
     report.findings.iter().find_map(|finding| {
         let done = finding.harms.iter().find(|done| is_relevant(done))?;
-        Some((finding.sentence.clone(), finding.faults.clone(), done.clone()))
+        Some((finding.clone(), done.clone()))
     })
 }
 
 /// For each keyword of `keeps`, the audit's finding that violates it, if any.
 #[must_use]
 pub fn kept(report: &AuditFindings) -> Vec<(&'static str, Option<String>)> {
-    let found = |harm| harm_found(report, &[harm], false).map(|(sentence, ..)| sentence);
+    let found = |harm| harm_found(report, &[harm], false).map(|(finding, _)| finding.sentence);
     KEPT.iter().map(|(word, harm)| (*word, found(*harm))).collect()
 }
 

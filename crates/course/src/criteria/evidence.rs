@@ -4,7 +4,7 @@ use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{ClientId, Content, Span};
 use replicarium_engine::world::{Command, OutcomeView, Placement, ReadFrom};
 use replicarium_session::Session;
-use replicarium_session::analysis::{Fault, Harm, HarmDone};
+use replicarium_session::analysis::{Fault, Harm, HarmDone, WritesInFlight};
 
 /// The time for a failover before a client tries the cluster.
 const SETTLING: Span = Span::from_millis(1_500);
@@ -35,6 +35,22 @@ pub(crate) fn of_harm(mut session: Session, faults: &[Fault], done: &HarmDone) -
     if request.is_some_and(|request| session.apply(request).is_ok()) {
         await_answers(&mut session, REQUEST_LIMIT);
     }
+    session
+}
+
+/// The run in which these faults lose a write that is in flight.
+pub(crate) fn of_lost_write(mut session: Session, faults: &[Fault], writes: &WritesInFlight) -> Session {
+    let fault_time = writes.fault_time(&session);
+    let faults: Vec<Command> = faults.iter().flat_map(|fault| fault.commands_in(&session)).collect();
+    let first = writes.writes().iter().map(|write| (session.now(), write.clone()));
+    let repairs = writes.repairs().iter().map(|(after, repair)| (fault_time + *after, repair.clone()));
+    let commands: Vec<_> = first.chain(faults.into_iter().map(|fault| (fault_time, fault))).chain(repairs).collect();
+    for (at, command) in commands {
+        session.advance(at);
+        // The audit has already applied the same command.
+        session.apply(command).ok();
+    }
+    session.advance(session.now() + SETTLING);
     session
 }
 

@@ -8,6 +8,7 @@ use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::analysis::{Coverage, Progress, Search, SearchError, SearchFault, SearchGoal, SearchSettings};
 
+use crate::criteria::depth::Depth;
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::exercise::attempt::Running;
 use crate::format::form::SearchForm;
@@ -16,7 +17,7 @@ use crate::format::form::SearchForm;
 const SCHEDULES: u32 = 200;
 
 impl SearchForm {
-    pub(crate) fn settings(&self, field: &str) -> Result<SearchSettings, Problem> {
+    pub(crate) fn settings(&self, field: &str, depth: Depth) -> Result<SearchSettings, Problem> {
         let mut settings = SearchSettings::default();
         settings.kinds = Some(named(&format!("{field}.kinds"), &self.kinds, SearchFault::ALL, SearchFault::name)?);
         settings.goals = match &self.goals {
@@ -28,9 +29,11 @@ impl SearchForm {
         settings.schedules = self.schedules.map_or(SCHEDULES, |schedules| schedules.0).into();
         settings.file.clone_from(&self.file);
         settings.apart = self.apart.map(|apart| apart.0);
-        settings.runs_experiments = false;
-        // The search stalls disks only in its runs with a workload.
-        settings.runs_loads = settings.kinds.iter().flatten().any(|kind| *kind == SearchFault::Stall);
+        if depth == Depth::Partial {
+            settings.runs_experiments = false;
+            // The search stalls disks only in its runs with a workload.
+            settings.runs_loads = settings.kinds.iter().flatten().any(|kind| *kind == SearchFault::Stall);
+        }
         Ok(settings)
     }
 }
@@ -52,7 +55,7 @@ fn named<T: Copy>(field: &str, words: &[String], all: &[T], name: fn(T) -> &'sta
 /// A larger cluster has more single faults, so a budget that suits the solution may be too small for a submission.
 fn with_untried(sentence: String, Coverage { singles, singles_total, .. }: &Coverage) -> String {
     if singles < singles_total {
-        format!("{sentence} The search tried only {singles} of the {singles_total} schedules with a single fault.")
+        format!("{sentence} The search tried only some of the moments at which one fault can strike.")
     } else {
         sentence
     }

@@ -7,8 +7,10 @@ use replicarium_engine::text::{listed, quoted};
 use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
-use replicarium_session::analysis::SearchSettings;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Audit, SearchSettings};
 
+use crate::criteria::depth::Depth;
 use crate::criteria::tolerance::Tolerance;
 use crate::exercise::Exercise;
 use crate::exercise::allowed::NotAllowed;
@@ -20,6 +22,7 @@ use crate::format::form::{CriterionForm, ExerciseForm};
 #[derive(Default)]
 pub(crate) struct Rubric {
     criteria: Vec<CriterionRules>,
+    depth: Depth,
     /// The streak that the file asks for.
     pub streak: Option<u32>,
     /// The zones that exist. Empty if any name is a zone.
@@ -34,6 +37,7 @@ pub(crate) struct CriterionRules {
     pub counts_with: Vec<String>,
     /// The search that must not break the design.
     pub search: Option<SearchSettings>,
+    pub depth: Depth,
     pub tolerance: Option<Tolerance>,
     /// At how many moments its commands are tried.
     pub moments: Option<u8>,
@@ -44,6 +48,7 @@ pub(crate) struct CriterionRules {
 impl Rubric {
     pub fn read(form: &ExerciseForm, exercise: &Exercise) -> Result<Self, ReadError> {
         let forms = &form.criterion;
+        let depth = Depth::of_version(form.version.0);
         let criteria = all("criterion", forms, |field, form| {
             check_counts_with(&format!("{field}.counts_with"), form, forms)?;
             if form.moments.is_some() && (form.at.is_empty() || form.audit.is_some() || form.tolerates.is_some()) {
@@ -55,7 +60,8 @@ impl Rubric {
                     Problem::new(format!("{field}.worst_moment"), "expected only together with `moments`").into()
                 );
             }
-            let search = form.search.as_ref().map(|search| search.settings(&format!("{field}.search"))).transpose()?;
+            let search =
+                form.search.as_ref().map(|search| search.settings(&format!("{field}.search"), depth)).transpose()?;
             let tolerance = match &form.tolerates {
                 Some(tolerates) => {
                     let until = exercise.varied(&overrides(&format!("{field}.set"), &form.set)?)?.until;
@@ -66,7 +72,7 @@ impl Rubric {
             let id = form.id.clone();
             let counts_with = form.counts_with.clone();
             let moments = form.moments.map(|count| count.0);
-            Ok(CriterionRules { id, counts_with, search, tolerance, moments, worst_moment: form.worst_moment })
+            Ok(CriterionRules { id, counts_with, search, depth, tolerance, moments, worst_moment: form.worst_moment })
         })?;
         let zones =
             all("allow.zones", form.allow.as_ref().map_or(&[], |allow| &allow.zones), |field, name| {
@@ -88,7 +94,7 @@ impl Rubric {
             Some(settings) => Some(exercise.varied(&overrides("explained", settings)?)?),
             None => None,
         };
-        Ok(Self { criteria, streak: form.streak.map(|streak| streak.0), zones, explained })
+        Ok(Self { criteria, depth, streak: form.streak.map(|streak| streak.0), zones, explained })
     }
 
     /// The rules of a criterion.
@@ -97,6 +103,7 @@ impl Rubric {
             id: String::new(),
             counts_with: Vec::new(),
             search: None,
+            depth: Depth::Partial,
             tolerance: None,
             moments: None,
             worst_moment: false,
@@ -122,6 +129,13 @@ impl Exercise {
     pub fn condition_for_points(&self) -> Option<String> {
         let first = self.criteria.iter().find(|criterion| criterion.already)?;
         Some(self.rubric().condition_for_points(&self.criteria, &first.id))
+    }
+
+    /// Starts the audit of single faults that a criterion of this exercise would run.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn begin_audit(&self, session: &Session) -> Audit {
+        self.rubric().depth.audit(session, false)
     }
 
     /// The zones in which a learner may place the servers. Empty if the exercise doesn't list them.

@@ -10,8 +10,8 @@ use replicarium_scenario::embedding::Problem;
 use replicarium_session::Session;
 use replicarium_session::analysis::{AuditCase, Fault, Harm, HarmDone};
 
-use crate::criteria::evidence;
 use crate::criteria::result::{Counterexample, CriterionResult};
+use crate::criteria::{cause, evidence};
 use crate::exercise::criterion::harms;
 use crate::format::form::ToleratesForm;
 
@@ -120,7 +120,8 @@ impl ToleranceCheck {
                 Some(AfterWrite::WithLag) => " while the other servers lag",
                 Some(AfterWrite::DuringOutage) => " after a write during an outage",
             };
-            let sentence = format!("With {} {state}{when}, the cluster {}.", failure.name, done.describe());
+            let sentence =
+                format!("With {} {state}{when}, {}.", failure.name, cause::first_sentence(&harm_clause(&done)));
             return Some(CriterionResult::Missed(
                 sentence,
                 Some(Box::new(Counterexample { session, from: tolerance.at })),
@@ -138,12 +139,19 @@ impl ToleranceCheck {
             1 => format!("Each {noun}"),
             _ => format!("Each of the {cases} sets of {count} {noun}s"),
         };
+        let services = match self.session.scenario().declared_services().as_slice() {
+            [only] => service_name(only),
+            _ => "every service".to_owned(),
+        };
         let kept = |harm: &Harm| match harm {
-            Harm::LosesData => "the files stored until then survived",
-            Harm::StopsReads => "reads continued",
-            Harm::StopsWrites => "writes continued",
-            Harm::StopsService => "the services answered",
-            Harm::OverloadsService => "the services kept up with their traffic",
+            Harm::LosesData => "the files stored until then survived".to_owned(),
+            Harm::StopsReads => "reads continued".to_owned(),
+            Harm::StopsWrites => "writes continued".to_owned(),
+            Harm::StopsService => format!("{services} still answered"),
+            Harm::OverloadsService if harms.ends_with(&[Harm::StopsService, *harm]) => {
+                "kept up with its traffic".to_owned()
+            }
+            Harm::OverloadsService => format!("{services} kept up with its traffic"),
         };
         let verb = if *loses_disks { "destroyed" } else { "taken down" };
         let kept = listed(&harms.iter().map(kept).collect::<Vec<_>>());
@@ -160,6 +168,23 @@ impl ToleranceCheck {
             }
             _ => sentence,
         }
+    }
+}
+
+/// A service as people call it: "the website", but "the clock service".
+fn service_name(name: &str) -> String {
+    if name.ends_with("site") || name.ends_with("service") {
+        format!("the {name}")
+    } else {
+        format!("the {name} service")
+    }
+}
+
+fn harm_clause(done: &HarmDone) -> String {
+    match (done.harm, done.files.as_slice()) {
+        (Harm::StopsService, [name]) => format!("{} is down because {}", service_name(name), done.reason),
+        (Harm::OverloadsService, [name]) => format!("{} is overloaded because {}", service_name(name), done.reason),
+        _ => format!("the cluster {}", done.describe()),
     }
 }
 

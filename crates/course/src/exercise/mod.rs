@@ -19,8 +19,8 @@ use crate::exercise::criterion::Criterion;
 use crate::exercise::pace::Observation;
 use crate::exercise::question::Question;
 
-/// The version of the format.
-pub const EXERCISE_VERSION: u32 = 1;
+/// The newest version of the format. In version 1, a criterion runs only part of the search and of the audit.
+pub const EXERCISE_VERSION: u32 = 2;
 
 /// The kind of an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -58,11 +58,11 @@ impl ScenarioForm {
 }
 
 /// The document's own advice for a missing version is that for a scenario, whose format is at another version.
-pub(crate) fn check_version(document: &Document<'_>) -> Result<(), ExerciseError> {
+pub(crate) fn check_version(document: &Document<'_>, newest: u32) -> Result<(), ExerciseError> {
     let problem = match document.root().get("version") {
         Some(version) if version.get_ref().is_integer() => return Ok(()),
-        Some(_) => Problem::new("version", "expected a whole number; write version = 1"),
-        None => Problem::new("", "missing field `version`; write version = 1 in the first line"),
+        Some(_) => Problem::new("version", format!("expected a whole number; write version = {newest}")),
+        None => Problem::new("", format!("missing field `version`; write version = {newest} in the first line")),
     };
     Err(document.locate(problem).into())
 }

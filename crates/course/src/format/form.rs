@@ -9,8 +9,7 @@ use serde::de::IgnoredAny;
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(crate) struct ExerciseForm {
-    #[expect(dead_code, reason = "deserializing validates it")]
-    pub version: Whole<u32, 1, 1>,
+    pub version: Whole<u32, 1, 2>,
     pub revision: Option<Natural>,
     pub kind: String,
     pub title: String,

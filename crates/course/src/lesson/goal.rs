@@ -65,7 +65,10 @@ impl Goal {
             (false, true) => GoalState::Missed,
             (false, false) => GoalState::Open,
         };
-        let latency = self.conditions.iter().find_map(|condition| slowest(condition, session));
+        // If a request failed, the time of the others would look like a success.
+        let mut conditions = self.conditions.iter().zip(hold(session, &self.conditions));
+        let latency = conditions
+            .find_map(|(condition, holds)| slowest(condition, session).filter(|_| !holds || state == GoalState::Met));
         GoalResult { state, latency, ..self.open() }
     }
 }
