@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::client::ClientSettings;
-use replicarium_engine::notation::{Duration, Names, Natural, Whole};
+use replicarium_engine::notation::{Duration, Names, Whole};
 use replicarium_engine::replication::{CLIENTS_WITH_OPTIONS_LIMIT, ControlForm, ProtocolForm};
 use replicarium_engine::sim::{ClientId, Span};
 use replicarium_engine::world::{BackupSettings, CONTENTS_LIMIT_BYTES, Command, WorldSettings};
@@ -24,6 +24,7 @@ use crate::sections::cluster::{ClusterForm, DiskForm, FileForm, NetworkForm};
 use crate::sections::durability::DurabilityForm;
 use crate::sections::expect::ExpectForm;
 use crate::sections::plan::AtForm;
+use crate::sections::seed::Seed;
 use crate::sections::service::{DeclaredService, ServiceForm};
 use crate::sections::step::{StepForm, steps};
 use crate::sections::tries::{TryForm, TryNumber, VARIATION};
@@ -60,7 +61,7 @@ struct ScenarioForm {
     #[serde(default)]
     show: Vec<StagePart>,
     /// The random seed, unless the run overrides it. Defaults to 61.
-    seed: Option<Natural>,
+    seed: Option<Seed>,
     /// How long the run lasts, measured from the start of the scenario. Defaults to "5 s".
     until: Option<Duration>,
     /// A real database with its own settings. It supplies the defaults of the other sections.
@@ -411,7 +412,7 @@ impl ScenarioForm {
             teaches: self.teaches.clone().unwrap_or_default(),
             story: self.story.clone().unwrap_or_default(),
             invitation: self.invitation.clone().unwrap_or_default(),
-            seed: self.seed.map_or(SEED, |seed| u64::from(seed.0)),
+            seed: self.seed.map_or(SEED, |seed| seed.0),
             until,
             settings,
             files: cluster::files(&self.files)?,

@@ -46,7 +46,7 @@ fn an_invalid_number_is_reported_with_its_range_and_no_rust_type() {
         ("clients[1].attempts", "256", "a whole number from 1 to 255"),
         ("clients[1].workload.read_percent", "101", "a whole number from 0 to 100"),
         ("clients[1].workload.files", "10001", "a whole number from 1 to 10000"),
-        ("seed", "-1", "a whole number from 0 to 4294967295"),
+        ("seed", "-1", "a whole number from 0 to 18446744073709551615"),
         ("version", "\"1\"", "a whole number from 1 to 2"),
         ("version", "3", "a whole number from 1 to 2"),
         ("at[1].clock", "{ server = \"S1\", drift_ppm = 1000000000000 }", "a whole number from -100000 to 100000"),

@@ -35,7 +35,6 @@ pub(crate) struct Export {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ExportError {
     TooManyCommands(usize),
-    SeedTooLarge,
     /// Why the scenario can't be read or run.
     Invalid(String),
     OtherOutcome,
@@ -47,7 +46,6 @@ impl fmt::Display for ExportError {
             Self::TooManyCommands(count) => {
                 write!(formatter, "it has {count} actions and faults, and a scenario holds at most {PLAN_LIMIT}")
             }
-            Self::SeedTooLarge => write!(formatter, "a scenario's seed can be at most {}", u32::MAX),
             Self::Invalid(reason) => formatter.write_str(reason),
             Self::OtherOutcome => formatter.write_str("a replay of the scenario ended with another outcome"),
         }
@@ -217,7 +215,6 @@ fn length(session: &Session) -> Span {
 }
 
 fn plan(session: &Session) -> Result<Vec<TimedCommand>, ExportError> {
-    u32::try_from(session.seed()).map_err(|_| ExportError::SeedTooLarge)?;
     let mut plan = session.command_history();
     if plan.len() > PLAN_LIMIT {
         return Err(ExportError::TooManyCommands(plan.len()));

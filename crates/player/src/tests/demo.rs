@@ -160,10 +160,16 @@ fn texts_are_kept_and_a_picture_is_named() {
 }
 
 #[test]
+fn a_scenario_keeps_any_seed() {
+    let session = Session::new(open("version = 2").scenario(), u64::MAX);
+    let exported = export(&session, &Draft::of(session.scenario())).unwrap();
+    assert_eq!(exported.session.scenario().seed, u64::MAX);
+}
+
+#[test]
 fn a_run_that_no_scenario_can_hold_is_refused() {
     let mut session = open("version = 2");
     let draft = Draft::of(session.scenario());
-    assert_eq!(export(&Session::new(session.scenario(), u64::MAX), &draft).err(), Some(ExportError::SeedTooLarge));
     for _ in 0..=PLAN_LIMIT {
         session.apply(write("a.txt", b"a")).unwrap();
     }

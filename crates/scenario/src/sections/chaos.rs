@@ -1,12 +1,13 @@
 //! The section `[chaos]`: random faults, how often each kind begins and how long it lasts.
 
-use replicarium_engine::notation::{Duration, Hundredths, Natural};
+use replicarium_engine::notation::{Duration, Hundredths};
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::WorldSettings;
 use serde::Deserialize;
 
 use crate::error::Problem;
 use crate::limits::RUN_LIMIT;
+use crate::sections::seed::Seed;
 use crate::syntax::times::period;
 use crate::{Chaos, FAULT_RATE_LIMIT_HUNDREDTHS, FaultRate};
 
@@ -20,7 +21,7 @@ pub(crate) struct ChaosForm {
     /// The latest time at which a fault can begin. Faults in progress still end later. Defaults to the end of the run.
     until: Option<Duration>,
     /// A separate seed, so that the same faults can be run with different latencies. Defaults to the run's seed.
-    seed: Option<Natural>,
+    seed: Option<Seed>,
     /// A server crashes and later restarts from its disk.
     crash: Option<FaultForm>,
     /// A server and its disk are lost. A server with an empty disk later takes its place.
@@ -82,7 +83,7 @@ impl ChaosForm {
         let chaos = Chaos {
             from: self.from.map_or(Span::ZERO, |from| from.0),
             until,
-            seed: self.seed.map(|seed| u64::from(seed.0)),
+            seed: self.seed.map(|seed| seed.0),
             crash: rate("crash", self.crash)?,
             kill: rate("kill", self.kill)?,
             pause: rate("pause", self.pause)?,

@@ -12,6 +12,7 @@ pub(crate) mod expect;
 pub(crate) mod file_content;
 pub(crate) mod latency;
 pub(crate) mod plan;
+pub(crate) mod seed;
 pub(crate) mod service;
 pub(crate) mod stage_part;
 pub(crate) mod step;

@@ -4,7 +4,7 @@
 //! settings, and applies its changes to the plan. So a link, a command line or a page that carries overrides carries
 //! variations too.
 
-use replicarium_engine::notation::{Natural, Whole};
+use replicarium_engine::notation::Whole;
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::quoted;
 use serde::Deserialize;
@@ -17,6 +17,7 @@ use crate::limits::{
 };
 use crate::sections::expect::ExpectForm;
 use crate::sections::plan::AtForm;
+use crate::sections::seed::Seed;
 use crate::syntax::document::Override;
 use crate::syntax::texts;
 
@@ -49,7 +50,7 @@ pub(crate) struct TryForm {
     #[serde(default)]
     pub set: Vec<String>,
     /// The variation's seed. Defaults to the run's seed.
-    seed: Option<Natural>,
+    seed: Option<Seed>,
     /// The names of the `[[at]]` entries to omit.
     #[serde(default)]
     pub without: Vec<String>,
@@ -118,7 +119,7 @@ impl TryForm {
             note: self.note.clone(),
             answer: self.answer.clone(),
             settings: self.settings(number)?,
-            seed: self.seed.map(|seed| u64::from(seed.0)),
+            seed: self.seed.map(|seed| seed.0),
             without: self.without.clone(),
             added: self.added(number, planned)?.into_iter().map(|(_, timed)| timed).collect(),
             expectations: self.expectations(number, end)?,
