@@ -4,7 +4,7 @@ use super::phrase::{capital, cargo, cargo_label, link_problems, list, partition,
 use super::{EventKind, LossReason, OperationKind};
 use crate::replication::{Describe as _, Epoch, FileNames, counted, in_group, of_group};
 use crate::sim::{DiskCondition, FileId, LinkQuality, NodeId, Time};
-use crate::text::listed;
+use crate::text::{backup_noun, listed};
 
 /// Generates `label` and `sentence` from one table, which has both texts for each kind of event.
 macro_rules! texts {
@@ -324,22 +324,22 @@ texts! { names:
         );
     EventKind::BackupTaken { backup, files } =>
         "snapshot".to_owned(),
-        format!("The backup {backup} took a snapshot of {}.", counted(*files as u64, "file"));
+        format!("The {} took a snapshot of {}.", backup_noun(backup), counted(*files as u64, "file"));
     EventKind::LogArchived { backup, changes } =>
         "log shipped".to_owned(),
-        format!("The backup {backup} received {} from the log.", counted(*changes as u64, "change"));
+        format!("The {} received {} from the log.", backup_noun(backup), counted(*changes as u64, "change"));
     EventKind::BackupFailed { backup, reason } =>
         "backup fails".to_owned(),
-        format!("The backup {backup} stored nothing new, because {reason}.");
+        format!("The {} stored nothing new, because {reason}.", backup_noun(backup));
     EventKind::BackupBroken { backup } =>
         "backup breaks".to_owned(),
-        format!("The jobs of the backup {backup} fail silently from now on.");
+        format!("The jobs of the {} fail silently from now on.", backup_noun(backup));
     EventKind::BackupRepaired { backup } =>
         "backup repaired".to_owned(),
-        format!("The jobs of the backup {backup} were repaired.");
+        format!("The jobs of the {} were repaired.", backup_noun(backup));
     EventKind::BackupDestroyed { backup } =>
         "backup destroyed".to_owned(),
-        format!("The backup {backup} was destroyed.");
+        format!("The {} was destroyed.", backup_noun(backup));
     EventKind::RestoreStarted { backup, point } =>
         "restore starts".to_owned(),
         format!("An operator started to restore every file from {backup}, using its data from {}.", Time::ZERO + *point);
@@ -474,7 +474,8 @@ texts! { names:
     EventKind::BackupIncomplete { backup, files } =>
         "backup incomplete".to_owned(),
         format!(
-            "The backup {backup} could not copy {}. It stored the other files, and keeps any earlier copy.",
+            "The {} could not copy {}. It stored the other files, and keeps any earlier copy.",
+            backup_noun(backup),
             some_files(files, names)
         );
     EventKind::Trimmed { server, group } =>

@@ -5,6 +5,7 @@ use core::ops::Range;
 use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::replication::{Description, Version};
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
+use replicarium_engine::text::backup_noun;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{
     BackupFailure, BackupView, Command, EventKind, FileDescription, Recovery, SpreadView, WindowView,
@@ -122,7 +123,7 @@ impl Session {
         })?;
         let mut text = match event.kind {
             EventKind::BackupBroken { .. } => {
-                format!("The backup {name} stored nothing new, because {}.", BackupFailure::Broken)
+                format!("The {} stored nothing new, because {}.", backup_noun(name), BackupFailure::Broken)
             }
             _ => self.world.sentence(event),
         };

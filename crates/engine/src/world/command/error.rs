@@ -164,15 +164,15 @@ pub enum CommandError {
     NoBackups,
     #[error("there is no backup named {}", crate::text::quoted(.0))]
     NoSuchBackup(String),
-    #[error("the backup {0} is empty")]
+    #[error("the {} is empty", crate::text::backup_noun(.0))]
     BackupEmpty(String),
-    #[error("the backup {0} is unavailable until its server or zone is back and a client can reach it")]
+    #[error("the {} is unavailable until its server or zone is back and a client can reach it", crate::text::backup_noun(.0))]
     BackupUnavailable(String),
-    #[error("the backup {backup} only goes back to {}", crate::notation::exact(*.oldest))]
+    #[error("the {} only goes back to {}", crate::text::backup_noun(.backup), crate::notation::exact(*.oldest))]
     BackupTooRecent { backup: String, oldest: Span },
-    #[error("the backup {0} is already broken")]
+    #[error("the {} is already broken", crate::text::backup_noun(.0))]
     BackupAlreadyBroken(String),
-    #[error("the backup {0} is not broken")]
+    #[error("the {} is not broken", crate::text::backup_noun(.0))]
     BackupNotBroken(String),
     #[error("a restore can't go to a time in the future")]
     RestoreToFuture,

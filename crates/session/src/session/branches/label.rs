@@ -1,6 +1,7 @@
 //! Short labels for commands, used in branch names and on the undo button.
 
 use replicarium_engine::sim::{NodeId, Time};
+use replicarium_engine::text::backup_noun;
 use replicarium_engine::world::{BackupAction, Command, FileRequest, ReadFrom};
 
 /// A short description of a command, without its time.
@@ -78,9 +79,9 @@ pub fn label(command: &Command) -> String {
         Command::RestoreFile { file, .. } => format!("restore {file}"),
         Command::Backup { backup, action } => match action {
             BackupAction::Snapshot => format!("take a snapshot for {backup}"),
-            BackupAction::Break => format!("break the backup {backup}"),
-            BackupAction::Repair => format!("repair the backup {backup}"),
-            BackupAction::Destroy => format!("destroy the backup {backup}"),
+            BackupAction::Break => format!("break the {}", backup_noun(backup)),
+            BackupAction::Repair => format!("repair the {}", backup_noun(backup)),
+            BackupAction::Destroy => format!("destroy the {}", backup_noun(backup)),
         },
         Command::BeginChaos { .. } => "start chaos".to_owned(),
         Command::EndChaos => "stop chaos".to_owned(),
