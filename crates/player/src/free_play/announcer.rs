@@ -1,7 +1,13 @@
 //! What a screen reader says: each new result once, and then what to do next.
 
+use replicarium_engine::sim::Span;
+use replicarium_engine::text::listed;
+
 use super::Picture;
-use crate::board::claim::Claim;
+use crate::board::claim::{AttackFact, Claim};
+use crate::board::visitors::Summary;
+use crate::next_step;
+use crate::pace::milliseconds;
 use crate::story::short_name;
 
 /// With more rows, their results take too long to hear. The caption still names every loss.
@@ -13,6 +19,9 @@ pub(crate) struct Announcer {
     said: Vec<String>,
     /// Those that are on the screen.
     shown: Vec<String>,
+    /// The last outage of the visitors that is over.
+    outage: Option<Span>,
+    marks: Vec<String>,
     prompt: String,
     step: Option<String>,
     text: String,
@@ -39,23 +48,32 @@ impl Announcer {
         self.said.retain(|sentence| self.shown.contains(sentence));
     }
 
-    pub(super) fn observe(&mut self, picture: &Picture) {
+    /// That a file survives is news only `after_fault`.
+    pub(super) fn observe(&mut self, picture: &Picture, after_fault: bool) {
         let board = &picture.table.board;
         let advice = &picture.table.advice;
         let mut sentences: Vec<String> = picture.claims.iter().map(Claim::sentence).collect();
-        let survivors = board.files().filter(|row| row.has_survived && board.files().count() <= ROWS_LIMIT);
+        let survivors =
+            board.files().filter(|row| after_fault && row.has_survived && board.files().count() <= ROWS_LIMIT);
         sentences.extend(survivors.map(|row| format!("{} survives.", short_name(&row.name))));
         self.shown.clone_from(&sentences);
         sentences.retain(|sentence| !self.said.contains(sentence));
         self.said.extend(sentences.iter().cloned());
+        sentences.extend(self.new_outage(picture));
+        // Marks come and go while the cluster reacts, and there is no advice meanwhile.
+        let is_settled = picture.is_at_rest || !advice.text.is_empty();
+        if is_settled && std::mem::replace(&mut self.marks, marks(picture)) != self.marks {
+            sentences.extend(self.marks.iter().cloned());
+        }
 
         let step = picture.shown_topic.heading();
         // A title without its task would be cut off by it.
         if !advice.text.is_empty() && std::mem::replace(&mut self.step, step) != self.step {
             sentences.extend(self.step.iter().map(|step| format!("Step {step}.")));
         }
-        let prompt = match &advice.offer {
-            Some(offer) => format!("{} Next: {}.", advice.text, offer.label),
+        // The button that stops a search is no next step.
+        let prompt = match advice.offer.as_ref().filter(|_| picture.claims != [Claim::Attack(AttackFact::Searching)]) {
+            Some(offer) => format!("{} {}", advice.text, next_step::sentence(&offer.label)),
             None => advice.text.clone(),
         };
         if std::mem::replace(&mut self.prompt, prompt) != self.prompt && !self.prompt.is_empty() {
@@ -66,4 +84,32 @@ impl Announcer {
             self.count += 1;
         }
     }
+
+    /// The chart changes with every call, so only the length of a finished outage is announced.
+    fn new_outage(&mut self, picture: &Picture) -> Option<String> {
+        match picture.table.monitor.as_ref()?.visitors.summary {
+            Summary::IsDown(_) | Summary::IsSilent(_) => self.outage = None,
+            Summary::WasDown(span) | Summary::WasSilent(span) if self.outage != Some(span) => {
+                self.outage = Some(span);
+                return Some(format!("The outage lasted {:.1} s.", milliseconds(span) / 1_000.0));
+            }
+            _ => {}
+        }
+        None
+    }
+}
+
+/// A sentence for each kind of mark above the servers.
+fn marks(picture: &Picture) -> Vec<String> {
+    let board = &picture.table.board;
+    let mut kinds: Vec<(&str, Vec<String>)> = Vec::new();
+    for column in &board.columns {
+        let Some(mark) = picture.table.monitor.as_ref().and_then(|monitor| monitor.mark(column.id)) else { continue };
+        let name = board.names.label(column.id);
+        match kinds.iter_mut().find(|(title, _)| *title == mark.title()) {
+            Some((_, names)) => names.push(name),
+            None => kinds.push((mark.title(), vec![name])),
+        }
+    }
+    kinds.into_iter().map(|(title, names)| format!("Mark on {}: {title}.", listed(&names))).collect()
 }

@@ -124,7 +124,9 @@ impl FreePlay {
 
     /// One message may change the picture several times, and only the last is drawn.
     pub(crate) fn announce(&mut self) {
-        self.announcer.observe(&self.picture);
+        let last = self.session.commands()[..self.session.given()].last();
+        let after_fault = self.shows_attack() || last.is_some_and(|timed| timed.command.is_fault());
+        self.announcer.observe(&self.picture, after_fault);
     }
 
     /// The time of the run that the table shows. During an attack, that is a copy.

@@ -188,6 +188,11 @@ impl Run {
         self
     }
 
+    /// How long each outage in the strip of requests has lasted.
+    pub fn outage_sentences(&self) -> impl Iterator<Item = String> {
+        self.scene().requests.iter().flat_map(Strip::outage_sentences)
+    }
+
     /// Keeps the strip of the run that this one replaces.
     #[must_use]
     pub fn after(mut self, earlier: &Self) -> Self {

@@ -14,7 +14,7 @@ use replicarium_session::{Anomaly, Session};
 pub use self::view::draw;
 use crate::reply::answered_by;
 use crate::services::is_service;
-use crate::words::{operation_noun, short_name};
+use crate::words::{duration, operation_noun, short_name};
 
 const REQUESTS_LIMIT: usize = 20;
 /// So many requests can be shown waiting at once.
@@ -99,6 +99,13 @@ impl Strip {
         let start = requests.first()?.start;
         let outages = session.outages().into_iter().filter(|outage| outage.end > start).collect();
         Some(Self { requests, outages, is_complete })
+    }
+
+    /// How long each outage has lasted, for a screen reader.
+    pub fn outage_sentences(&self) -> impl Iterator<Item = String> {
+        self.outages.iter().map(|&Outage { start, end, is_over, .. }| {
+            format!("An outage {} {}.", if is_over { "lasted" } else { "has lasted" }, duration(end.since(start)))
+        })
     }
 
     /// Leaves open which results are wrong.

@@ -181,12 +181,6 @@ pub(super) fn description(strip: &Strip) -> String {
         let range = if least == most { least } else { format!("{least} to {most}") };
         sentences.push(format!("An answer took {range}."));
     }
-    for &Outage { start, end, is_over, .. } in &strip.outages {
-        sentences.push(format!(
-            "An outage {} {}.",
-            if is_over { "lasted" } else { "has lasted" },
-            duration(end.since(start))
-        ));
-    }
+    sentences.extend(strip.outage_sentences());
     sentences.join(" ")
 }

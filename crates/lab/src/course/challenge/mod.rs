@@ -16,6 +16,7 @@ use replicarium_course::{Attempt, Entry, Kind, Question};
 use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::world::Command;
 use replicarium_player::view::embedded::EmbeddedStage;
+use replicarium_player::view::keyboard::FocusKeeper;
 use replicarium_scenario::exact_span;
 use replicarium_session::Session;
 use yew::prelude::*;
@@ -95,6 +96,7 @@ pub(crate) struct Challenge {
     notice: Option<String>,
     stage: EmbeddedStage,
     ticker: Ticker,
+    focus: FocusKeeper,
     /// The last caption that was rendered.
     narration: String,
 }
@@ -151,6 +153,7 @@ impl Component for Challenge {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let send = ctx.link().callback(|message| message);
+        self.focus.note();
         let kind = format!("{:?}", props.opened.exercise.kind).to_lowercase();
         html! {
             <main class="lesson challenge" data-testid="exercise" data-step={props.opened.step.word()} data-kind={kind}>
@@ -160,7 +163,9 @@ impl Component for Challenge {
         }
     }
 
-    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+    fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
+        let fallbacks = ["[data-testid='targets'] button", "[data-testid='step-next']", "[data-testid='step-body']"];
+        self.focus.restore(dom::find("main.lesson").filter(|_| !is_first), &fallbacks);
         let shown =
             self.review.as_ref().map(|review| &review.playback).or(self.hypothetical.as_ref()).unwrap_or(&self.own);
         self.stage.rendered(&shown.run, &ctx.link().callback(|()| Message::Resized));
@@ -181,6 +186,7 @@ impl Challenge {
             notice: None,
             stage: EmbeddedStage::new("lesson-stage"),
             ticker: Ticker::default(),
+            focus: FocusKeeper::default(),
             narration: String::new(),
         };
         // A question about the whole run is worked out from its start.
@@ -248,12 +254,10 @@ impl Challenge {
                         None => picked.push(node),
                     }
                 }
-                dom::focus_if_lost("[data-testid='targets'] button");
             }
             Message::Undo => {
                 self.menu = None;
                 self.own.undo(exercise);
-                dom::focus_if_lost("[data-testid='step-next']");
             }
             Message::Change(key, value) => {
                 let help = self.design.settings.iter().find(|setting| setting.key == key).map(|one| one.help.clone());
@@ -306,7 +310,6 @@ impl Challenge {
         let allowed = self.moves(opened).map_or(Ok(()), |moves| moves.check(&command).map_err(|refusal| refusal.0));
         let given = allowed.and_then(|()| self.own.apply(command).map_err(|error| error.to_string()));
         self.notice = given.err().map(|error| labels::sentence(&error));
-        dom::focus_if_lost("[data-testid='step-next']");
     }
 
     /// Starts the design's run again, with the commands that belong to the design.

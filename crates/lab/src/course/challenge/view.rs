@@ -1,7 +1,9 @@
 //! A challenge's stage, with its caption above and the controls of time below.
 
 use replicarium_engine::sim::{ServerId, Span};
+use replicarium_player::next_step::{self, NEXT_KEY};
 use replicarium_player::view::caption;
+use replicarium_scenario::shown_span;
 use yew::prelude::*;
 
 use super::moves::Choice;
@@ -27,6 +29,7 @@ impl Challenge {
         html! {
             <section key="stage" class="lesson-view" aria-label="Stage" data-moving={shown.run.is_moving().to_string()}>
                 <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(opened) }</div>
+                <div class="visually-hidden" aria-live="polite" data-testid="pause">{ self.pause(opened) }</div>
                 { self.stage.draw(&shown.run, &button, None, None) }
                 <div class="challenge-time">
                     { match &self.review {
@@ -66,6 +69,21 @@ impl Challenge {
             return plain(&opened.exercise.goal);
         }
         narration(shown.sentence())
+    }
+
+    /// Tells a screen reader that time is paused. After each command it is a new element, and so is read again.
+    fn pause(&self, opened: &Opened) -> Option<Html> {
+        let run = &self.shown().run;
+        let is_own = self.moves(opened).is_some() || (opened.exercise.kind.is_of_questions() && !opened.is_answered());
+        (is_own && !run.is_moving() && run.clock() > Span::ZERO).then(|| {
+            let at = shown_span(Span::from_millis(run.clock().as_micros() / 1_000));
+            let next = if run.clock() < self.end(opened) {
+                next_step::sentence("Next moment")
+            } else {
+                "It is the last moment.".to_owned()
+            };
+            html! { <p key={run.session().commands().len()}>{ format!("Paused at {at}. {next}") }</p> }
+        })
     }
 
     fn time_controls(&self, opened: &Opened, send: &Callback<Message>) -> Html {
@@ -124,5 +142,5 @@ fn step_button(
     send: &Callback<Message>,
 ) -> Html {
     let onclick = is_possible.then(|| send.reform(move |_| Message::Advance(to)));
-    html! { <button {class} data-testid={test} aria-disabled={(!is_possible).to_string()} {onclick}>{ label }</button> }
+    html! { <button {class} data-testid={test} aria-keyshortcuts={(to == Advance::Next).then_some(NEXT_KEY)} aria-disabled={(!is_possible).to_string()} {onclick}>{ label }</button> }
 }

@@ -7,9 +7,11 @@ mod verdict;
 use replicarium_course::{Entry, Pause};
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::{Command, ServerStatus};
+use replicarium_player::next_step;
 use replicarium_player::related::Related;
 use replicarium_player::view::caption;
 use replicarium_player::view::embedded::EmbeddedStage;
+use replicarium_player::view::keyboard::FocusKeeper;
 use replicarium_scenario::exact_span;
 use yew::prelude::*;
 
@@ -21,6 +23,8 @@ use crate::browser::{crash, dom};
 use crate::course::opened::{JUST_AFTER, Opened, Step};
 use crate::course::{CourseAct, next_exercise_label, slider};
 use crate::markdown::{markdown, plain};
+
+const CHOSEN_MOVE: &str = ".lesson-moves .chosen";
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -60,6 +64,7 @@ pub(crate) struct Lesson {
     playback: Playback,
     stage: EmbeddedStage,
     ticker: Ticker,
+    focus: FocusKeeper,
     /// The last caption that was rendered.
     narration: String,
     shows_hint: bool,
@@ -75,6 +80,7 @@ impl Component for Lesson {
             playback: Playback::new(&opened.exercise),
             stage: EmbeddedStage::new("lesson-stage"),
             ticker: Ticker::default(),
+            focus: FocusKeeper::default(),
             narration: String::new(),
             shows_hint: false,
         };
@@ -106,12 +112,17 @@ impl Component for Lesson {
         let is_frame = matches!(message, Message::Frame(_));
         let was_moving = self.playback.run.is_moving();
         self.handle(ctx.props(), message);
+        // This button is about to be hidden.
+        if !self.playback.run.is_moving() && dom::exists(".lesson-extras [data-testid='to-bound']:focus") {
+            dom::focus(CHOSEN_MOVE);
+        }
         self.refresh(ctx) || !is_frame || was_moving != self.playback.run.is_moving()
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let send = ctx.link().callback(|message| message);
+        self.focus.note();
         let step = props.opened.step;
         let buttons = self.server_buttons(&props.opened);
         let button = |server: ServerId| {
@@ -126,7 +137,7 @@ impl Component for Lesson {
         // A screen reader repeats a live region for each node that changes, so a task speaks through a single text.
         let is_task = step == Step::Challenge;
         let live = if is_read || is_task { "off" } else { "polite" };
-        let next = props.next_exercise.as_ref().map_or_else(|| "Next: Finish".to_owned(), next_exercise_label);
+        let next = props.next_exercise.as_ref().map_or_else(|| "Finish".to_owned(), next_exercise_label);
         let is_tall = self.playback.run.has_panels();
         let is_awaited = !is_task || self.playback.move_pause().is_some();
         let highlighted = buttons.first().map(|button| button.server).filter(|_| is_awaited);
@@ -143,7 +154,8 @@ impl Component for Lesson {
         }
     }
 
-    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+    fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
+        self.focus.restore(dom::find("main.lesson").filter(|_| !is_first), &[".lesson-go", CHOSEN_MOVE]);
         self.stage.rendered(&self.playback.run, &ctx.link().callback(|()| Message::Resized));
     }
 }
@@ -207,12 +219,7 @@ impl Lesson {
                 act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::NextStep)));
             }
             Message::Proceed => playback.proceed(),
-            Message::Skip => {
-                playback.run.arrive();
-                if opened.step == Step::Challenge {
-                    dom::focus_later(".lesson-moves .chosen".to_owned());
-                }
-            }
+            Message::Skip => playback.run.arrive(),
             Message::Seek(at) => playback.review(exercise, at),
             Message::PickNow(question) => {
                 act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Pick(
@@ -228,10 +235,7 @@ impl Lesson {
                 playback.show_evidence(exercise, given, at + JUST_AFTER);
             }
             Message::Move(index) => playback.act(index),
-            Message::ResumeMove => {
-                playback.resume_move();
-                dom::focus_later(".lesson-moves .chosen".to_owned());
-            }
+            Message::ResumeMove => playback.resume_move(),
             Message::RestartTask => {
                 playback.start_task();
                 dom::focus_later(".lesson-moves button".to_owned());
@@ -301,9 +305,11 @@ impl Lesson {
             _ if !playback.plan.has_captions => caption::parts(playback.run.caption()),
             Step::Observe => match (playback.pause(), &opened.exercise.observation) {
                 // The focus rests on the panel's button, whose new label a screen reader would not read.
-                (Some(pause), _) => html! {
-                    <>{ plain(&pause.text) }<span class="visually-hidden">{ format!("\u{a0}Next: {}.", pause.action.as_deref().unwrap_or("Continue")) }</span></>
-                },
+                (Some(pause), _) => {
+                    let next = next_step::sentence(pause.action.as_deref().unwrap_or("Continue"));
+                    let spoken: Vec<String> = playback.run.outage_sentences().chain([next]).collect();
+                    html! { <>{ plain(&pause.text) }<span class="visually-hidden">{ format!("\u{a0}{}", spoken.join(" ")) }</span></> }
+                }
                 (None, Some(observation)) => html! { <div class="moving">{ markdown(&observation.text) }</div> },
                 (None, None) => Html::default(),
             },

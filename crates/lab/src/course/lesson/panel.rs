@@ -1,6 +1,7 @@
 //! The panel beside a lesson's stage: the current step and its buttons.
 
 use replicarium_course::{Practice, Question};
+use replicarium_player::next_step::NEXT_KEY;
 use yew::prelude::*;
 
 use super::playback::{Outcome, Playback};
@@ -13,6 +14,11 @@ use crate::markdown::{markdown, plain};
 
 /// The ID of a step's main text, which a screen reader reads when the step gets the focus.
 const LEAD: &str = "lesson-lead";
+
+/// The primary button is the next step.
+fn next_key(class: &str) -> Option<&'static str> {
+    class.contains("primary").then_some(NEXT_KEY)
+}
 
 pub(super) struct Panel<'a> {
     pub(super) props: &'a Props,
@@ -68,12 +74,12 @@ impl Panel<'_> {
 
     fn button(&self, label: &str, test: &str, class: &'static str, message: Message) -> Html {
         let onclick = self.send.reform(move |_: MouseEvent| message.clone());
-        html! { <button type="button" {class} data-testid={test.to_owned()} {onclick}>{ label }</button> }
+        html! { <button type="button" {class} aria-keyshortcuts={next_key(class)} data-testid={test.to_owned()} {onclick}>{ label }</button> }
     }
 
     fn course_button(&self, label: &str, test: &'static str, class: &'static str, make: fn() -> CourseAct) -> Html {
         let onclick = self.props.act.reform(move |_: MouseEvent| Act::Course(make()));
-        html! { <button type="button" {class} data-testid={test} {onclick}>{ label }</button> }
+        html! { <button type="button" {class} aria-keyshortcuts={next_key(class)} data-testid={test} {onclick}>{ label }</button> }
     }
 
     fn ask(&self, question: &Question, submit: &str) -> Html {
@@ -194,7 +200,7 @@ impl Panel<'_> {
         html! {
             <>
                 if let Some(entry) = &self.props.next_exercise {
-                    <a {class} data-testid="onward" href={address(Some(&entry.id))}>{ next_exercise_label(entry) }</a>
+                    <a {class} aria-keyshortcuts={is_due.then_some(NEXT_KEY)} data-testid="onward" href={address(Some(&entry.id))}>{ next_exercise_label(entry) }</a>
                 } else {
                     { self.course_button("Finish", "finish", if is_due { "primary" } else { "" }, || CourseAct::Map) }
                 }

@@ -1,6 +1,7 @@
 //! What a task says about a move: one verdict in the caption, and a mark for each goal.
 
 use replicarium_course::{GoalResult, GoalState};
+use replicarium_player::next_step;
 use replicarium_player::story::Caption;
 use replicarium_player::view::caption;
 use yew::prelude::*;
@@ -25,13 +26,15 @@ pub(super) fn shown(playback: &Playback) -> Html {
 /// The caption and the marks for a screen reader. `next` is the label of the button that follows a solved task.
 pub(super) fn spoken(playback: &Playback, next: &str) -> String {
     let Some(outcome) = playback.outcome() else {
-        return playback.narration().as_ref().map(Caption::text).unwrap_or_default();
+        let next = playback.move_pause().and_then(|pause| pause.action.as_deref()).map(next_step::sentence);
+        return playback.narration().as_ref().map(Caption::text).into_iter().chain(next).collect::<Vec<_>>().join(" ");
     };
     let mut sentences = vec![outcome.verdict().to_owned(), outcome.reason().to_owned()];
+    sentences.extend(playback.run.outage_sentences());
     let missed = playback.goals().iter().filter(|goal| goal.state == GoalState::Missed);
     sentences.extend(missed.map(|goal| format!("Missed goal: {}.", goal.title)));
     if matches!(outcome, Outcome::Solved(_)) {
-        sentences.push(next.to_owned());
+        sentences.push(next_step::sentence(next));
     }
     sentences.join(" ")
 }

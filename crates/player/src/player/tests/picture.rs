@@ -155,13 +155,13 @@ fn a_screen_reader_hears_each_result_once_and_then_what_to_do() {
     assert_eq!(announcer.count(), before);
     assert_eq!(
         announcer.text(),
-        "draft.txt is lost. notes.txt survives. S1 had the only copy of draft.txt: a single point of failure. Next: Undo, and save it."
+        "draft.txt is lost. notes.txt survives. S1 had the only copy of draft.txt: a single point of failure. Next: Undo, and save it (Alt+N)."
     );
     let undo = visitor.advice().offer.clone().expect("it is offered").step;
     visitor.send(FreePlayMessage::Follow(undo));
     assert_eq!(
         visitor.free_play().announcer().text(),
-        "draft.txt is only on S1. Step 2 of 6: Failover. Give draft.txt a second copy. Next: Copy it to S2."
+        "draft.txt is only on S1. Step 2 of 6: Failover. Give draft.txt a second copy. Next: Copy it to S2 (Alt+N)."
     );
 }
 

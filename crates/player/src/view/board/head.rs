@@ -62,8 +62,11 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
         mark_class(table, column),
         column.is_narrow.then_some("is-narrow")
     );
+    // A screen reader repeats the header for each cell, so it leaves out the buttons.
+    let zone = column.zone.map(|zone| format!(", {zone}")).unwrap_or_default();
+    let label = format!("{name} {shown_role}{zone}");
     html! {
-        <div key={server.0} class={classes!("board-place", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" tabindex={button.is_none().then_some("-1")}>
+        <div key={server.0} class={classes!("board-place", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" aria-label={label} tabindex={button.is_none().then_some("-1")}>
             <div {class} data-testid={format!("server-{server}")} data-status={status} data-role={role}>
                 <b translate="no">{ name.clone() }</b>
                 <small class={role_class}>{ shown_role }</small>
@@ -105,11 +108,12 @@ fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Optio
         Some(_) => "delayed".to_owned(),
         None => format!("{age} s old"),
     };
+    let name = if delay.is_some() { "Replica" } else { "Backup" };
     Some(html! {
-        <div class="board-place" role="columnheader">
+        <div class="board-place" role="columnheader" aria-label={format!("{name} {state}")}>
             <div class="board-server is-backup" data-testid="backup-column">
-                <b>{ if delay.is_some() { "Replica" } else { "Backup" } }</b>
-                <small class="board-role">{ state }</small>
+                <b>{ name }</b>
+                <small class="board-role">{ state.clone() }</small>
                 if let Some(backup) = backup {
                     <button type="button" tabindex="-1" class="board-kill" data-testid="back-up-again" onclick={backup.reform(|_| BackupRequest::Snapshot)}>{ "Back up" }</button>
                 }

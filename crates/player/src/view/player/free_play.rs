@@ -7,18 +7,24 @@ use super::transport;
 use crate::advice::Offer;
 use crate::free_play::FreePlay;
 use crate::free_play::guide::Topic;
+use crate::next_step::NEXT_KEY;
 use crate::player::free_play::{attack_controls, toolbar};
 use crate::player::message::{Control, FreePlayMessage};
 use crate::story::short_name;
 use crate::view::caption::parts_with;
+use crate::view::keyboard;
 use crate::view::terms::{definitions, explained};
 use crate::view::verbatim::{verbatim, verbatim_with};
+
+/// It gets the focus from a control that disappears. A button would take the next Enter for a command.
+pub(super) const CAPTION: &str = ".prompt .caption";
 
 pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let player = screen.player;
     let picture = free_play.picture();
     let announcer = free_play.announcer();
-    let [write, back_up, search] = toolbar().map(|control| screen.button(control, false));
+    let [write, back_up, search] = toolbar();
+    let [write, back_up] = [write, back_up].map(|control| screen.button(control, false));
     html! {
         <>
             { prompt(screen, free_play) }
@@ -30,11 +36,20 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
                 if let Some(warning) = player.saved().warning() { <p class="unsaved" data-testid="unsaved">{ warning }</p> }
             </div>
             <div class={classes!("controls", player.shows_all_controls().then_some("shows-all"))}>
-                <div class="actions">{ write }{ screen.upload_button("Add a file", false) }{ back_up }{ search }</div>
+                <div class="actions">{ write }{ screen.upload_button("Add a file", false) }{ back_up }{ attack_button(screen, search) }</div>
                 { transport::draw(screen, &player.options().buttons, false) }
             </div>
         </>
     }
+}
+
+/// The offer leads through the attack, so it gets the focus.
+fn attack_button(screen: &Screen<'_>, Control { id, label, message }: Control) -> Html {
+    let root = screen.nodes.root.clone();
+    let onclick = screen.sends(message).reform(move |_: MouseEvent| {
+        root.cast().and_then(|root| keyboard::find(&root, ".prompt-offer")?.focus().ok());
+    });
+    html! { <button type="button" class={id} data-testid={id} {onclick}>{ label }</button> }
 }
 
 fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
@@ -45,7 +60,7 @@ fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     html! {
         <div class="prompt">
             <>{ attack_bar(screen, free_play).or_else(|| bar(screen, picture.shown_topic)) }</>
-            <p class="caption">
+            <p class="caption" tabindex="-1">
                 <span data-testid="caption">{ parts_with(&picture.caption(), text) }</span>
                 { " " }
                 <strong data-testid="suggestion">{ text(&advice.text) }</strong>
@@ -55,7 +70,8 @@ fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     }
 }
 
-/// The button stays between two offers, so that it keeps the focus.
+/// The button stays between two offers, so that it keeps the focus. Even without the focus it stays, because Orca takes
+/// its removal for that of the focused button.
 fn offer(screen: &Screen<'_>, offer: Option<Offer>) -> Html {
     let is_idle = offer.is_none();
     let label = offer.as_ref().map_or_else(|| "Watch the table".to_owned(), |offer| offer.label.clone());
@@ -68,7 +84,7 @@ fn offer(screen: &Screen<'_>, offer: Option<Offer>) -> Html {
     };
     html! {
         <button type="button" class={classes!("prompt-offer", (!is_idle).then_some("next"))} aria-disabled={is_idle.then_some("true")}
-            data-testid={(!is_idle).then_some("offer")} {onclick} {onkeydown}><span>{ verbatim(&label) }</span></button>
+            tabindex={is_idle.then_some("-1")} aria-keyshortcuts={NEXT_KEY} data-testid={(!is_idle).then_some("offer")} {onclick} {onkeydown}><span>{ verbatim(&label) }</span></button>
     }
 }
 

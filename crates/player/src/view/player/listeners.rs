@@ -10,13 +10,14 @@ use super::{Input, PlayerView};
 use crate::player::Player;
 use crate::player::clicks::{Click, ClickGuard};
 use crate::player::message::{Move, StoryMessage};
+use crate::view::keyboard::press_next;
 use crate::view::media::{REDUCED_MOTION, media};
 
 /// A click on a dialog itself is one on its backdrop, which closes it.
 const CONTROLS: &str = "button, a, label, summary, .sheet, dialog";
 
-/// Follows the visitor's preferences, and on the front page takes dropped files and the arrow keys.
-pub(super) fn of_window(ctx: &Context<PlayerView>) -> Vec<EventListener> {
+/// Follows the visitor's preferences, and on the front page takes dropped files and keys.
+pub(super) fn of_window(ctx: &Context<PlayerView>, root: NodeRef) -> Vec<EventListener> {
     let mut listeners = Vec::new();
     for query in ["(prefers-color-scheme: dark)", REDUCED_MOTION].into_iter().filter_map(media) {
         let link = ctx.link().clone();
@@ -36,6 +37,11 @@ pub(super) fn of_window(ctx: &Context<PlayerView>) -> Vec<EventListener> {
     listeners.push(EventListener::new(&window, "keydown", move |event| {
         if let Some(to) = move_of_key(event.unchecked_ref()) {
             link.send_message(StoryMessage::Key(to));
+        }
+    }));
+    listeners.push(EventListener::new_with_options(&window, "keydown", options, move |event| {
+        if let Some((event, root)) = event.dyn_ref().zip(root.cast()) {
+            press_next(event, &root);
         }
     }));
     listeners.push(follow_remote(&window, ctx));
@@ -83,9 +89,10 @@ fn move_of_remote(event: &KeyboardEvent) -> Option<Move> {
 }
 
 /// Cancels each key that moves the story, so that the element can keep it from a deck of slides.
-pub(super) fn figure_keys(ctx: &Context<PlayerView>) -> Callback<KeyboardEvent> {
+pub(super) fn figure_keys(ctx: &Context<PlayerView>, root: NodeRef) -> Callback<KeyboardEvent> {
     let run = ctx.props().run.clone();
     ctx.link().batch_callback(move |event: KeyboardEvent| {
+        press_next(&event, &root.cast()?);
         let to = move_of_key(&event).or_else(|| move_of_remote(&event))?;
         let moves = run.story(|story| {
             story

@@ -20,6 +20,7 @@ use yew::prelude::*;
 use self::screen::{Callbacks, Nodes, Screen};
 use self::story::{STAGE, TABLES};
 use super::history::HISTORY;
+use super::keyboard::FocusKeeper;
 use super::saved_run::{SavedRun, tab};
 use super::shared_run::SharedRun;
 use super::time_slice::{NextSlice, time_slice};
@@ -94,6 +95,7 @@ pub(crate) struct PlayerView {
     nodes: Nodes,
     callbacks: Callbacks,
     pending: Pending,
+    focus: FocusKeeper,
     listeners: Vec<EventListener>,
 }
 
@@ -116,12 +118,14 @@ impl Component for PlayerView {
 
     fn create(ctx: &Context<Self>) -> Self {
         let Props { options, run, saved_run, .. } = ctx.props();
+        let nodes = Nodes::default();
         let mut view = Self {
             stage: Stage::default(),
-            nodes: Nodes::default(),
             callbacks: Callbacks::new(ctx.link().callback(|input: Input| input)),
             pending: Pending::default(),
-            listeners: listeners::of_window(ctx),
+            focus: FocusKeeper::default(),
+            listeners: listeners::of_window(ctx, nodes.root.clone()),
+            nodes,
         };
         let record = saved_run.as_ref().map(|saved| Record::clone(&saved.record())).unwrap_or_default();
         if let Some(saved) = saved_run {
@@ -177,6 +181,7 @@ impl Component for PlayerView {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { options, run, .. } = ctx.props();
+        self.focus.note();
         let content = run.read(|player| {
             content(
                 &Screen {
@@ -199,7 +204,7 @@ impl Component for PlayerView {
                 Input::files(event.data_transfer().and_then(|data| data.files()))
             })
         });
-        let onkeydown = (!options.is_front).then(|| listeners::figure_keys(ctx));
+        let onkeydown = (!options.is_front).then(|| listeners::figure_keys(ctx, self.nodes.root.clone()));
         let class = classes!("player", options.theme, if options.is_front { "page" } else { "figure" });
         html! { <div ref={&self.nodes.root} {class} {onkeydown} {ondragover} {ondrop}>{ content }</div> }
     }
@@ -208,6 +213,7 @@ impl Component for PlayerView {
         if is_first {
             self.listeners.extend(self.nodes.root.get().map(|root| listeners::guard_clicks(&root)));
         }
+        self.focus.restore(self.nodes.root.cast().filter(|_| !is_first), &[free_play::CAPTION]);
         if let Some(part) = STAGE.get() {
             let resized = ctx.link().callback(|()| Input::Resized);
             ctx.props().run.story(|story| (part.rendered)(&mut self.stage, story.run().scene(), &resized));
