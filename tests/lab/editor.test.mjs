@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { serve } from "../site/browser.mjs";
 import { DESKTOP, HOME, PHONE, withLab } from "../site/lab.mjs";
 import { chooseFile, clickOnStage, killByKey } from "./actions.mjs";
 import { IDLE, projectFile, replicarium } from "./engine.mjs";
@@ -16,15 +17,26 @@ async function waitForAnalysis(lab) {
 
 const openCourse = (lab, name, text) => chooseFile(lab, name, text, "course-files");
 
-test("a teacher makes an exercise from a run and a learner solves it", () => withLab(DESKTOP, IDLE, async (lab) => {
+/** The files on the teacher's own web server. */
+const uploads = new Map();
+const school = await serve({ "/week 1/": (name) => uploads.get(name) });
+
+test("a teacher follows the editor's steps to a link, and a learner solves the exercise there", () => withLab(DESKTOP, IDLE, async (lab) => {
+  await lab.click("site-learn", "open-course", "write-exercise");
+  assert.match(await lab.text("at-hand"), /press “Back to the editor”/);
+  await lab.click("to-playground");
+  assert.equal(await lab.textAt("[data-testid=to-editor]:focus"), "Back to the editor");
   await lab.setSpeed("1×");
   await killByKey(lab, "S1");
-  await lab.click("site-learn", "open-course", "write-exercise");
+  await lab.click("to-editor");
   assert.match(await lab.text("at-hand"), /kill S1/);
   await waitForAnalysis(lab);
   await lab.assertAccessible();
   await lab.assertFitsWidth();
   assert.match(await lab.textAt(".offered .fact"), /lost/);
+  await lab.click("save-copy");
+  await lab.expectText("copy-status", "isn’t complete");
+  await lab.expectText("findings", "Expected at least one criterion.");
   await lab.click("fact-0", "check");
   await lab.expect("findings", "data-standing", "open");
   assert.equal(await lab.text("edit-title-fault"), "Not written yet.");
@@ -44,8 +56,25 @@ test("a teacher makes an exercise from a run and a learner solves it", () => wit
   await lab.expect("findings", "data-standing", "well");
   await lab.page.reload();
   assert.equal(await lab.value("edit-title"), "Take the draft with it");
-  const { name, text } = await lab.download("save-exercise");
+  const full = await lab.download("save-exercise");
+  assert.equal(full.name, "take-the-draft-with-solutions.toml");
+  await lab.expectText("editor-told", "contains your solutions");
+  const { name, text } = await lab.download("save-copy");
   assert.equal(name, "take-the-draft.toml");
+  assert.match(full.text, /\[\[solution]][^]*\[\[wrong]]/);
+  assert.doesNotMatch(text, /solution|wrong|Every server has every file/);
+  uploads.set(name, text);
+  await lab.paste("uploaded-to", `${school.origin}/week%201/${full.name}`);
+  await lab.expectText("uploaded-to-fault", "contains your solutions");
+  await lab.expectNone("[data-testid=learner-link]");
+  await lab.paste("uploaded-to", `${school.origin}/week%201/${name}`);
+  const link = await lab.value("learner-link");
+  assert.equal(await lab.attribute("test-link", "href"), link);
+  const [, ...gradeArguments] = (await lab.text("grade-command")).replace("FOLDER", "submitted").split(" ");
+  await lab.assertAccessible();
+  await chooseFile(lab, full.name, full.text, "editor-open");
+  await lab.expectText("editor-told", "Opened");
+  assert.equal(await lab.value("edit-name"), "take-the-draft");
   await lab.click("preview");
   await lab.expect("exercise", "data-step", "work");
   await lab.assertAccessible();
@@ -56,8 +85,11 @@ test("a teacher makes an exercise from a run and a learner solves it", () => wit
   await openCourse(lab, name, text);
   await lab.expectText("origin", name);
   await lab.assertAccessible();
-  await lab.click("challenge-take-the-draft");
+  await lab.find("challenge-take-the-draft");
+
+  await lab.page.goto(link);
   await lab.expect("exercise", "data-step", "work");
+  await lab.expectText("origin", school.origin);
   await lab.click("hand-in");
   await lab.expect("grade", "data-passed", "false");
   await lab.click("aside-end");
@@ -65,9 +97,8 @@ test("a teacher makes an exercise from a run and a learner solves it", () => wit
   await lab.click("hand-in");
   await lab.expect("grade", "data-passed", "true");
   const submission = await lab.download("submission");
-  const files = { [name]: text, submitted: submission.text };
-  assert.match(replicarium(["lint", name], files), /no problems/);
-  assert.match(replicarium(["grade", name, "submitted"], files), /passed/);
+  assert.match(replicarium(["lint", name], { [name]: full.text }), /no problems/);
+  assert.match(replicarium(gradeArguments, { [name]: text, submitted: submission.text }), /passed/);
 }));
 
 test("an exercise is written on a phone by keyboard", () => withLab(PHONE, "#/editor", async (lab) => {
@@ -93,7 +124,7 @@ test("an invalid external course is reported and changes nothing", () => withLab
   await lab.find("lesson-one-copy");
   for (const [name, text, message] of [
     ["notes.txt", "Hello.", "expected 1 to 200 exercises"],
-    ["a.toml", good.replace("minutes = 6", "minutes = 600"), "a.toml, line 6, minutes"],
+    ["a.toml", good.replace("minutes = 6", "minutes = 600"), "a.toml, line 7, minutes"],
     ["a.toml", "hello", "a.toml, line 1: invalid TOML"],
   ]) {
     await openCourse(lab, name, text);

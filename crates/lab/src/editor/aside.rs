@@ -13,11 +13,10 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
     html! {
         <aside key="aside" class="whole" aria-label="The whole exercise">
             <h2 key="title">{ if title.is_empty() { "Your exercise" } else { title } }</h2>
-            <p key="file" class="quiet-note">{ format!("{}.toml", editor.draft.name) }</p>
             <div key="ways" class="whole-ways">
                 { form.button("Check", "check", "primary", || Message::Check) }
                 <a key="preview" class="button" href={format!("#{PREVIEW}")} data-testid="preview">{ "Try it as a learner" }</a>
-                { form.button("Save the file", "save-exercise", "", || Message::Download) }
+                { form.button("Save with solutions", "save-exercise", "", || Message::Download) }
             </div>
             <div key="told" role="status" data-testid="editor-told">
                 if let Some(status) = &editor.status {
@@ -38,7 +37,6 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                     { form.button("Restore the previous draft", "editor-restore", "", || Message::Restore) }
                 }
             </div>
-            <p key="after" class="quiet-note">{ "Then put the file on a web server and give learners this page’s address, followed by ?course= and the file’s address. Grade submissions with " }<code>{ format!("replicarium grade {}.toml", editor.draft.name) }</code>{ "." }</p>
         </aside>
     }
 }

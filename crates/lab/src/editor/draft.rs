@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium_course::{Exercise, ExerciseError, Field, Kind, Manuscript, Trial, name_of};
+use replicarium_course::{
+    EXERCISE_VERSION, Exercise, ExerciseError, Field, Kind, Manuscript, Trial, name_of, short_name,
+};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand, command_text, exact_span};
@@ -11,6 +13,8 @@ use crate::browser::dom;
 
 /// The draft's local storage key.
 const KEY: &str = "replicarium-draft";
+/// It keeps the teacher's file apart from the learners' copy, in a folder of downloads and on a server.
+pub(super) const FULL_FILE_ENDING: &str = "-with-solutions.toml";
 /// Replaces a missing text, so that the rest can be parsed and previewed.
 const PLACEHOLDER: &str = "…";
 /// The required fields, with their placeholders in TOML.
@@ -51,7 +55,7 @@ impl Draft {
     /// An empty exercise.
     pub(super) fn new() -> Self {
         let manuscript = Manuscript::new([
-            ("version", Field::Plain("1".to_owned())),
+            ("version", Field::Plain(EXERCISE_VERSION.to_string())),
             ("kind", Field::text(Kind::Break.word())),
             ("title", Field::text("")),
             ("summary", Field::text("")),
@@ -82,12 +86,27 @@ impl Draft {
         if manuscript.said("kind").is_empty() {
             return Err(format!("{file} is not an exercise, because it has no kind field"));
         }
-        let name = file.strip_suffix(".toml").unwrap_or(file);
+        let name = file.strip_suffix(FULL_FILE_ENDING).or(file.strip_suffix(".toml")).unwrap_or(file);
         Ok(Self { name: name.to_owned(), manuscript })
     }
 
-    pub(super) fn file(&self) -> String {
+    fn file(&self) -> String {
         format!("{}.toml", self.name)
+    }
+
+    /// The name of the teacher's file.
+    pub(super) fn full_file(&self) -> String {
+        format!("{}{FULL_FILE_ENDING}", self.name)
+    }
+
+    /// The name of the learners' copy.
+    pub(super) fn copy_file(&self) -> String {
+        format!("{}.toml", short_name(&self.file()))
+    }
+
+    /// The text of the learners' copy; `None` while the draft has errors.
+    pub(super) fn student_copy(&self) -> Option<String> {
+        Exercise::parse(&self.copy_file(), &self.manuscript.text()).and_then(|exercise| exercise.student_copy()).ok()
     }
 
     pub(super) fn kind(&self) -> Kind {

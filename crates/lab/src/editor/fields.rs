@@ -178,8 +178,10 @@ impl Form<'_> {
     }
 }
 
-/// Capitalizes a message and ends it with a period.
+/// Capitalizes a message and ends it with a period. It leaves out the file's syntax, which the editor hides.
 pub(super) fn sentence(message: &str) -> String {
+    let message = message.split(", since the kind is ").next().unwrap_or(message);
+    let message = message.replace("[[…", "").replace("[[", "").replace("]]", "");
     let mut letters = message.trim_end_matches('.').chars();
     let first = letters.next().map(|letter| letter.to_uppercase().to_string()).unwrap_or_default();
     format!("{first}{}.", letters.as_str())

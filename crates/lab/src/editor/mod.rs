@@ -1,6 +1,6 @@
 //! The editor in which teachers turn a run into an exercise, without a compiler.
 //!
-//! It exposes only its address, the component, and the preview of the draft.
+//! It exposes only its address, the component, the preview of the draft, and the lab's link back to it.
 //!
 //! It edits a `Manuscript`, the file's fields as a tree, and preserves the fields that it has no control for. To report
 //! all errors at once, and to preview an incomplete draft, it puts a placeholder into each field that can't be parsed.
@@ -12,6 +12,7 @@ mod draft;
 mod facts;
 mod fields;
 mod place;
+mod publish;
 mod questions;
 mod run;
 mod texts;
@@ -51,6 +52,16 @@ pub(crate) fn preview() -> Result<Exercise, String> {
     draft::preview()
 }
 
+/// The bar that the lab shows while a teacher sets up a run there.
+pub(crate) fn way_back() -> Html {
+    html! {
+        <div key="to-editor" class="notice-bar">
+            <span>{ "Set up the run for your exercise, and then import it." }</span>
+            <a class="button" href={format!("#{ADDRESS}")} data-testid="to-editor">{ "Back to the editor" }</a>
+        </div>
+    }
+}
+
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     /// The playground's current run.
@@ -85,6 +96,8 @@ pub(crate) enum Message {
     AddWrong(usize),
     Check,
     Download,
+    DownloadCopy,
+    UploadedTo(String),
 }
 
 pub(crate) struct Editor {
@@ -105,6 +118,9 @@ pub(crate) struct Editor {
     is_checked: bool,
     work: Option<Work>,
     status: Option<Notice>,
+    /// What became of the last request for the learners' copy.
+    copy: Option<Notice>,
+    uploaded_to: String,
     pause: Option<Timeout>,
     next: Option<slice::Next>,
     /// What the browser held when this tab last read or wrote the draft.
@@ -139,6 +155,8 @@ impl Component for Editor {
             is_checked: false,
             work: None,
             status: None,
+            copy: None,
+            uploaded_to: String::new(),
             pause: None,
             next: None,
         };
@@ -211,9 +229,13 @@ impl Component for Editor {
                 self.begin(ctx, |exercise, known| Work::lint(exercise, &|id| known.iter().any(|one| one == id)));
             }
             Message::Download => {
-                files::download(&self.draft.file(), &Content::new(self.draft.manuscript.text().as_bytes()));
-                self.status = Some(Notice::info(format!("Saved {}.", self.draft.file())));
+                let file = self.draft.full_file();
+                files::download(&file, &Content::new(self.draft.manuscript.text().as_bytes()));
+                self.status =
+                    Some(Notice::info(format!("Saved {file}. It contains your solutions, so keep it private.")));
             }
+            Message::DownloadCopy => self.download_copy(ctx),
+            Message::UploadedTo(address) => self.uploaded_to = address,
         }
         true
     }
@@ -239,6 +261,7 @@ impl Component for Editor {
                     if has_actions {
                         { tries::draw(&form) }
                     }
+                    { publish::draw(&form) }
                 </div>
                 { aside::draw(&form) }
             </main>
@@ -253,6 +276,17 @@ impl Editor {
         let note = decoded.note(file).map(|note| format!(" {note}.")).unwrap_or_default();
         self.replace(ctx, draft, format!("Opened {file}.{note}"));
         Ok(())
+    }
+
+    fn download_copy(&mut self, ctx: &Context<Self>) {
+        let file = self.draft.copy_file();
+        self.copy = Some(if let Some(text) = self.draft.student_copy() {
+            files::download(&file, &Content::new(text.as_bytes()));
+            Notice::info(format!("Saved {file}. Save and upload it again after each change."))
+        } else {
+            ctx.link().send_message(Message::Check);
+            Notice::error("The exercise isn’t complete yet. The check lists what is missing.".to_owned())
+        });
     }
 
     /// Imports the current run, or reports why it can't.
@@ -312,6 +346,7 @@ impl Editor {
     /// Stores the draft, and parses it once typing pauses.
     fn changed(&mut self, ctx: &Context<Self>) {
         self.is_changed = true;
+        self.copy = None;
         if self.draft.store() {
             self.stored = Draft::stored();
             request_persistence();

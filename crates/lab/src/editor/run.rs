@@ -76,7 +76,7 @@ fn current_run(form: &Form<'_>) -> Html {
                 }
             </ol>
             if commands.is_empty() && lab_run.scenario.overrides.is_empty() {
-                <p key="nothing">{ "You haven’t done anything in this run yet. Set up a situation in the lab, then click Course to come back." }</p>
+                <p key="nothing">{ "You haven’t done anything in this run yet. Go to the lab, set up a situation, and press “Back to the editor” there." }</p>
             }
             <div key="ways" class="ways">
                 if is_taken {

@@ -12,7 +12,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
     html! {
         <section key="tries" class="sheet" aria-labelledby="sheet-tries">
             <h2 key="head" id="sheet-tries">{ "Solution and wrong attempts" }</h2>
-            <p key="says">{ "These prove that the exercise can tell right from wrong. Learners never see them." }</p>
+            <p key="says">{ "These prove that the exercise can tell right from wrong. The learners’ copy leaves them out." }</p>
             <div key="solutions" class="entries">{ for (1..=count("solution")).map(|number| trial(form, "solution", number)) }</div>
             { form.findings("solution") }
             <div key="wrong" class="entries">{ for (1..=count("wrong")).map(|number| trial(form, "wrong", number)) }</div>

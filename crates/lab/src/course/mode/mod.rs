@@ -37,6 +37,8 @@ const MAP_HEADING: &str = "[data-testid='course'] h1";
 #[derive(Default)]
 pub(crate) struct CourseMode {
     state: Option<CourseState>,
+    /// Whether a teacher has gone from the editor to the lab, to set up a run.
+    is_editor_waiting: bool,
 }
 
 impl CourseMode {
@@ -195,6 +197,10 @@ impl CourseMode {
     /// Returns to the lab.
     fn leave(&mut self, is_new_visit: bool, session: &Session, out: &mut Effects) {
         abandon_opening(out);
+        self.is_editor_waiting = self.state.as_ref().is_some_and(|course| course.shows_editor);
+        if self.is_editor_waiting {
+            out.focus("[data-testid='to-editor']");
+        }
         self.close(session, out);
         if is_new_visit || addressed(&dom::fragment()).is_some() {
             out.send(Act::Branch(BranchAct::PushHistory));
