@@ -25,6 +25,7 @@ test("a fault in the code is reported with its line, and the next run is unharme
   const before = finished(LADDER[0].solution).traceHash();
   for (const [line, message] of [
     ["state.a = ;", /line 3: SyntaxError/],
+    ["await node.random();", /line 3: a handler can't use await/],
     ["state.a.b = 1;", /line 3: TypeError/],
     ["try { for (;;) node.random(); } catch {}", /line [23]: it takes too many steps/],
     ["const all = []; for (;;) all.push(new Array(1e5).fill(1));", /line 3: it uses too much memory/],

@@ -1,4 +1,4 @@
-// Grades the code, and keeps the search's finds as tests.
+// Grades the code, and keeps the failures that the search finds as tests.
 
 import { byId, checkRow } from "./elements.js";
 import { ask } from "./runner.js";
@@ -18,6 +18,12 @@ const maximumOf = (checks) => checks.reduce((sum, { maximum }) => sum + maximum,
 
 /** @type {(title: string, already: boolean) => string} */
 const marked = (title, already) => (already ? `${title} *` : title);
+
+/** @type {(number: number) => string} */
+const testTitle = (number) => `Saved failure ${number}`;
+
+/** Earlier releases stored other titles, which also end with the number. @type {(title: string) => number} */
+const testNumber = (title) => Number(title.split(" ").at(-1));
 
 /** @param {Description} exercise */
 export function showUntried({ criteria, condition }) {
@@ -75,7 +81,7 @@ export function showResults(id, exercise, criteria, failures) {
   const { tests } = saved.read(id);
   for (const { run, isFind } of criteria) {
     if (run && isFind && failures.size === 0 && !tests.some(({ link }) => link === run.link)) {
-      tests.push({ title: `Find ${Math.max(0, ...tests.map(({ title }) => Number(title.split(" ")[1]))) + 1}`, link: run.link });
+      tests.push({ title: testTitle(Math.max(0, ...tests.map(({ title }) => testNumber(title))) + 1), link: run.link });
     }
   }
   saved.write(id, { tests });
@@ -92,7 +98,8 @@ export function showResults(id, exercise, criteria, failures) {
  */
 export async function repeatTests(id, source, isCurrent) {
   const [rows, failures] = [[], new Set()];
-  for (const { title, link } of saved.read(id).tests) {
+  for (const { title: stored, link } of saved.read(id).tests) {
+    const title = testTitle(testNumber(stored));
     const run = await ask("repeat", link, source).catch((/** @type {Error} */ error) => ({ link, failure: error.message }));
     const Remove = () => {
       saved.write(id, { tests: saved.read(id).tests.filter((test) => test.link !== link) });

@@ -263,6 +263,19 @@ function failure({ kind, message }, source, call) {
 }
 
 /**
+ * Outside an async function, QuickJS takes `await` for a variable's name, and complains about what follows it.
+ *
+ * @param {string} message of an error in loading the source
+ * @param {string} source
+ * @returns {string}
+ */
+function explainAwait(message, source) {
+  const line = Number(/^line (\d+): SyntaxError/.exec(message)?.[1]);
+  const code = source.split("\n")[line - 1]?.split("//")[0] ?? "";
+  return /\bawait\s+[\w$]/.test(code) ? `line ${line}: a handler can't use await; continue in onSynced, onMessage or onTimer instead` : message;
+}
+
+/**
  * @param {string} call
  * @param {string} output of the guest's `call`
  * @returns {import("./cache.js").Result}
@@ -309,7 +322,7 @@ export async function createInterpreter(wasmBinary, { milliseconds = MILLISECOND
       if (!(error instanceof CodeError)) {
         throw error;
       }
-      program.failure = `${error.kind}\t${error.message}`;
+      program.failure = `${error.kind}\t${explainAwait(error.message, source)}`;
     }
     programs = [program, ...programs].slice(0, SOURCES_KEPT);
     return program;

@@ -44,7 +44,7 @@ test("a find is told in steps, stays as a test, and passes once the code is righ
   assert.ok(y + height <= 768, "the first failure is in view");
   await page.locator("#criteria .failed").last().getByRole("button", { name: "Show" }).click();
   await says(page.getByTestId("caption"), /S1 runs onStart\. It sets data to \{\}/);
-  await says(page.locator("#tests .failed"), /Find 1.*nobody/s);
+  await says(page.locator("#tests .failed"), /Saved failure 1.*nobody/s);
   await assertAccessible(page);
 
   await type(page, solution.replace("state.data = disk", "state.data = = disk"));

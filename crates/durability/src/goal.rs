@@ -90,7 +90,7 @@ impl Goal {
         let verdict = match self.is_met_by(&own) {
             true => "meets the goal".to_owned(),
             false if tenths(own.nines) >= self.nines && own.availability_nines >= self.availability_nines => {
-                format!("just misses the goal, with {:.2} nines", (own.nines * 100.0).floor() / 100.0)
+                format!("just misses the goal, with {:.2} nines before rounding", (own.nines * 100.0).floor() / 100.0)
             }
             false => "misses the goal".to_owned(),
         };

@@ -47,8 +47,8 @@ pub fn notes(model: &Model, nines: f64) -> Vec<String> {
 pub fn zone_loss(parameters: &Parameters) -> Option<String> {
     (parameters.zone_losses == 0.0 && parameters.most_in_a_zone() > parameters.parity).then(|| {
         format!(
-            "With {} in {}, losing one zone destroys files. The result assumes that this never happens; set \
-             zone_losses to count it.",
+            "With {} in {}, losing one zone destroys files. The result assumes that this never happens. To \
+             count it, set the rate of zone losses.",
             parameters.design(),
             format::counted(parameters.zones.into(), "zone")
         )
