@@ -7,8 +7,8 @@ import { DESKTOP, PHONE, withLab } from "../site/lab.mjs";
 import { IDLE } from "./engine.mjs";
 
 test("comparing ack levels shows the outcomes and the divergence", () => withLab(DESKTOP, IDLE, async (lab) => {
-  await lab.select("scenario", "ack-none");
-  for (const buttons of [["compare"], ["change-a", "pick-try-1"], ["change-b", "pick-try-2"]]) {
+  await lab.openExample("ack-none");
+  for (const buttons of [["more", "compare"], ["change-a", "pick-try-1"], ["change-b", "pick-try-2"]]) {
     await lab.click(...buttons);
     await lab.find("world-b");
   }
@@ -39,11 +39,11 @@ test("comparing ack levels shows the outcomes and the divergence", () => withLab
   assert.match(await lab.text("toast"), /Runs can't be changed during a comparison/);
   await lab.press("Escape");
   await lab.find("ledger-row-notes.txt");
-  await lab.locate("[data-testid=compare]:focus");
+  await lab.locate("[data-testid=more]:focus");
 }));
 
 test("on a phone the runs are stacked above the table", () => withLab(PHONE, IDLE, async (lab) => {
-  await lab.click("compare");
+  await lab.click("more", "compare");
   await lab.find("world-b");
   const tops = () => ["world-a", "world-b", "outcomes"].map((id) => document.querySelector(`[data-testid=${id}]`).getBoundingClientRect().top);
   const [first, second, table] = await lab.measure(tops);
@@ -51,8 +51,11 @@ test("on a phone the runs are stacked above the table", () => withLab(PHONE, IDL
   await lab.assertAccessible();
   await lab.assertFitsWidth();
   await lab.click("change-b");
-  await lab.paste("pick-setting", `${await lab.value("pick-setting")} or so`);
-  await lab.click("pick-setting-go");
-  assert.match(await lab.text("choose-error"), /protocol\.acks/);
+  await lab.select("pick-setting", "policy.checksums");
   await lab.assertAccessible();
+  await lab.click("pick-setting-go");
+  await lab.expectText("compare-different", "checksums");
+  await lab.locate("[data-testid=world-b] .board");
+  await lab.click("share");
+  assert.equal(await lab.value("share-link"), lab.page.url());
 }));

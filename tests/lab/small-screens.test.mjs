@@ -74,10 +74,10 @@ test("lane names stay visible when the diagram scrolls", () => onEach([TABLET, P
 }));
 
 test("a comparison and its status are visible without scrolling", () => onEach([TABLET, PHONE], IDLE, async (lab, screen) => {
-  await lab.click("compare");
+  await lab.click("more", "compare");
   await lab.find("world-b");
   await lab.find("compare-summary");
-  await assertVisible(lab, screen === TABLET ? ".world .server, .situation, [data-testid=compare-summary]" : ".world.a .server, .situation");
+  await assertVisible(lab, screen === TABLET ? ".world .board-cell, .situation, [data-testid=compare-summary]" : ".world.a .board-cell, .situation");
 }));
 
 test("cards stay when a server loses its copies, and take their new places at once after a resize", () => withLab(LAPTOP, IDLE, async (lab) => {

@@ -26,6 +26,9 @@ impl Summary {
         if scenarios[0].settings.policy.files != scenarios[1].settings.policy.files {
             setup.different.retain(|contrast| contrast.key == protocol::KEY || !contrast.key.starts_with("protocol."));
         }
+        for same in &mut setup.same {
+            same.what = in_plain_words(&same.what).to_owned();
+        }
         let mut names: Vec<String> = Vec::new();
         for contrast in &mut setup.different {
             let key = contrast.key.as_str();
@@ -34,7 +37,7 @@ impl Summary {
             contrast.key = label.unwrap_or_else(|| {
                 let name = scenarios.iter().find_map(|scenario| labels::entry_setting_name(scenario, key));
                 let plain = |key: &str| key.replace(['.', '_', '['], " ").replace(']', "");
-                name.unwrap_or_else(|| plain(key.trim_end_matches(".name")))
+                name.unwrap_or_else(|| plain(in_plain_words(key).trim_end_matches(".name")))
             });
             if !names.contains(&contrast.key) {
                 names.push(contrast.key.clone());
@@ -45,6 +48,15 @@ impl Summary {
             names.push(format!("{more} more"));
         }
         Self { setup, difference: if names.is_empty() { "nothing".to_owned() } else { listed(&names) } }
+    }
+}
+
+/// The reports keep their keys, because programs read them.
+fn in_plain_words(key: &str) -> &str {
+    match key {
+        "plan" => "the scheduled actions",
+        "commands" => "your actions",
+        other => other,
     }
 }
 

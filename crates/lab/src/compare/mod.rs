@@ -6,6 +6,8 @@ pub(crate) mod choose;
 pub(crate) mod clock;
 pub(crate) mod list;
 pub(crate) mod mode;
+mod run_view;
+mod setting_choice;
 pub(crate) mod state;
 pub(crate) mod table;
 pub(crate) mod view;

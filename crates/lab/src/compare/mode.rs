@@ -3,7 +3,6 @@
 use replicarium_engine::sim::Span;
 use replicarium_session::analysis::Side;
 use replicarium_session::{BranchId, Branches};
-use replicarium_stage::export::show_to_copy;
 
 use replicarium_player::view::share::Page;
 
@@ -62,7 +61,8 @@ impl ComparisonMode {
             Act::Measure => state.measure(),
             Act::Share(Page::Share) => match state.address() {
                 Some(address) => {
-                    show_to_copy("comparison-link.txt", &format!("{}#{}", dom::page_address(), address.fragment()));
+                    let link = format!("{}#{}", dom::page_address(), address.fragment());
+                    out.send(Act::Open(Dialog::ShareComparison(link)));
                 }
                 None => out.info("The comparison can be shared once it is ready."),
             },
@@ -92,6 +92,7 @@ impl ComparisonMode {
             Act::Restart(
                 RestartAct::BuiltIn(_)
                 | RestartAct::FromFile(_)
+                | RestartAct::NewCluster(_)
                 | RestartAct::WithSetting(..)
                 | RestartAct::WithSeed(_),
             )
@@ -172,7 +173,7 @@ impl ComparisonMode {
         if let Some(selector) = self.previous_focus.take() {
             out.focus(&selector);
         }
-        out.focus_if_lost("[data-testid='compare']");
+        out.focus_if_lost("[data-testid='more']");
     }
 }
 

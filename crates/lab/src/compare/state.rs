@@ -2,46 +2,24 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::sim::Span;
 use replicarium_scenario::{Override, Scenario, nearest_setting, override_from_line};
-use replicarium_session::analysis::{Comparison, Contender, OutcomeRow, Progress, Side, Situation};
+use replicarium_session::analysis::{Comparison, Contender, OutcomeRow, Progress, Side};
 use replicarium_session::{Branch, BranchId, Opened, Opening, Session};
-use replicarium_stage::scene::Detail;
 
 use super::Pick;
 use super::address::Address;
 use super::bar::Summary;
 use super::clock::Lanes;
+use super::run_view::RunView;
 use crate::browser::dom;
 use crate::labels::Shared;
 use crate::policy::{fit, protocol};
-use crate::stage::handle::Handle;
-use crate::stage::snapshot::Snapshot;
 use crate::time::speed::{DEFAULT_SPEED, Pacer};
 
 /// The interval between updates of the status texts and numbers during playback, in milliseconds. Faster updates would
 /// be unreadable.
 const REFRESH_INTERVAL_MS: f64 = 200.0;
-
-/// The displayed state of one run.
-pub(crate) struct RunView {
-    pub(super) scene: Snapshot,
-    pub(super) stage: Handle,
-    /// The visible clock's 0.
-    pub(super) start: Time,
-    pub(super) situation: Situation,
-}
-
-impl RunView {
-    fn new(comparison: &Comparison, side: Side) -> Self {
-        let session = comparison.world(side).session();
-        // Both stages show the same parts.
-        let [a, b] = Side::BOTH.map(|side| Detail::for_story(comparison.world(side).session()));
-        let detail = Detail { zones: a.zones || b.zones, coordinator: a.coordinator || b.coordinator, ..a };
-        let scene = Snapshot::new(session, detail);
-        Self { scene, stage: Handle::default(), start: session.start(), situation: comparison.situation(side) }
-    }
-}
 
 /// Two opened runs, which have reached their common end or are advancing to it.
 pub(crate) struct OpenedRuns {
@@ -244,6 +222,9 @@ impl ComparisonState {
             FinishStep::Table => {
                 arena.rows_at_end = Shared::new(comparison.outcome_at_end());
                 arena.summary = comparison.summary();
+                for (shown, side) in arena.shown.iter_mut().zip(Side::BOTH) {
+                    shown.choose_table(comparison, side);
+                }
                 FinishStep::Seek(Side::A)
             }
             FinishStep::Seek(side) => {
@@ -417,7 +398,7 @@ impl ComparisonState {
         let now_ms = dom::now_ms();
         let is_due = at_once || now_ms - arena.refreshed_at_ms >= REFRESH_INTERVAL_MS;
         for (shown, side) in arena.shown.iter_mut().zip(Side::BOTH) {
-            shown.scene.refresh(arena.comparison.world(side).session());
+            shown.refresh(arena.comparison.world(side).session());
             if is_due {
                 shown.situation = arena.comparison.situation(side);
             }
@@ -445,9 +426,7 @@ impl ComparisonState {
 
     /// Draws the messages in flight.
     pub(crate) fn paint(&self) {
-        for RunView { scene, stage, .. } in self.arena.iter().flat_map(|arena| &arena.shown) {
-            stage.paint(&scene.scene, &scene.live, scene.traffic());
-        }
+        self.arena.iter().flat_map(|arena| &arena.shown).for_each(RunView::paint);
     }
 }
 

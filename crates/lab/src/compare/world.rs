@@ -1,9 +1,10 @@
-//! One of the two runs: its letter, its stage and its status.
+//! One of the two runs: its letter, its table or stage, and its status.
 
+use replicarium_player::view::table::draw_read_only;
 use replicarium_session::analysis::{Mood, Side};
 use yew::prelude::*;
 
-use super::state::RunView;
+use super::run_view::RunView;
 use super::{class, letter};
 use crate::act::Act;
 use crate::stage::LabStage;
@@ -24,7 +25,11 @@ pub(crate) fn draw(side: Side, label: &str, shown: &RunView, act: &Callback<Act>
                 <span class={classes!("verdict", chip)} data-testid={format!("verdict-{}", class(side))}>{ &situation.verdict }</span>
             </header>
             <div key="room" class="stage-room">
-                <LabStage frame={shown.scene.frame()} handle={shown.stage.clone()} start={shown.start} act={act.clone()} />
+                if let Some(table) = &shown.table {
+                    <div class="table-box" data-testid="table">{ draw_read_only(table, &shown.table_root) }</div>
+                } else {
+                    <LabStage frame={shown.scene.frame()} handle={shown.stage.clone()} start={shown.start} act={act.clone()} />
+                }
             </div>
             <div key="situation" class={classes!("situation", mood)} tabindex="0" data-mood={mood} data-testid={format!("situation-{}", class(side))}>
                 <b>{ &situation.sentence }</b>

@@ -74,6 +74,15 @@ pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
     }
 }
 
+/// Draws the table alone, without controls.
+pub fn draw_read_only(overview: &Overview, root: &NodeRef) -> Html {
+    board::draw(
+        &overview.table,
+        root,
+        board::Controls { services: Some(board::SERVICE_VIEWS), ..board::Controls::default() },
+    )
+}
+
 /// Moves the messages of a table that has been drawn to where they are at this time.
 pub fn move_messages(overview: &Overview, root: &NodeRef, now: Time) {
     if let Some(root) = root.cast() {

@@ -1,0 +1,72 @@
+//! What is shown of one of the two runs.
+
+use replicarium_engine::sim::Time;
+use replicarium_player::table::{self, Overview};
+use replicarium_player::view::table::move_messages;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Comparison, Side, Situation};
+use replicarium_stage::scene::Detail;
+use yew::NodeRef;
+
+use crate::design;
+use crate::stage::handle::Handle;
+use crate::stage::snapshot::Snapshot;
+
+/// Half of the page has room for so many columns.
+const SERVERS_LIMIT: usize = 6;
+
+pub(crate) struct RunView {
+    pub(super) scene: Snapshot,
+    pub(super) stage: Handle,
+    /// The table takes the place of the stage, if it suits both runs.
+    pub(super) table: Option<Overview>,
+    pub(super) table_root: NodeRef,
+    /// The visible clock's 0.
+    pub(super) start: Time,
+    pub(super) situation: Situation,
+}
+
+impl RunView {
+    pub(super) fn new(comparison: &Comparison, side: Side) -> Self {
+        let session = comparison.world(side).session();
+        // Both stages show the same parts.
+        let [a, b] = Side::BOTH.map(|side| Detail::for_story(comparison.world(side).session()));
+        let detail = Detail { zones: a.zones || b.zones, coordinator: a.coordinator || b.coordinator, ..a };
+        Self {
+            scene: Snapshot::new(session, detail),
+            stage: Handle::default(),
+            table: None,
+            table_root: NodeRef::default(),
+            start: session.start(),
+            situation: comparison.situation(side),
+        }
+    }
+
+    /// Both runs must be at their end, where they have the most servers and files.
+    pub(super) fn choose_table(&mut self, comparison: &Comparison, side: Side) {
+        let suits_both = Side::BOTH.into_iter().all(|side| suits_table(comparison.world(side).session()));
+        self.table = suits_both.then(|| Overview::of_exercise(comparison.world(side).session()));
+    }
+
+    pub(super) fn refresh(&mut self, session: &Session) {
+        self.scene.refresh(session);
+        if let Some(table) = &mut self.table {
+            *table = Overview::of_exercise(session);
+        }
+    }
+
+    /// Draws the messages in flight.
+    pub(super) fn paint(&self) {
+        let traffic = self.scene.traffic();
+        match &self.table {
+            Some(table) => move_messages(table, &self.table_root, traffic.now),
+            None => self.stage.paint(&self.scene.scene, &self.scene.live, traffic),
+        }
+    }
+}
+
+fn suits_table(session: &Session) -> bool {
+    let view = session.view();
+    let has_story = design::story(session.scenario()).is_some();
+    view.servers.len() <= SERVERS_LIMIT && table::has_room(&view) && !(has_story && table::needs_stage(session))
+}
