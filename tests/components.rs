@@ -70,10 +70,15 @@ async fn mount() {
     replicarium::app::mount();
     find("[data-testid='server-S1']").await;
     // The default scenario has a workload. These tests need an idle cluster.
-    choose("[data-testid='scenario']", "three-copies").await;
+    open_example("three-copies").await;
     expect("h1", |title| title == "Three copies, and one").await;
     // This build is too slow to wait for events at the default speed.
     choose("[data-testid='speed']", "5").await;
+}
+
+async fn open_example(slug: &str) {
+    click("[data-testid='runs']").await;
+    click(&format!("[data-testid='example-{slug}']")).await;
 }
 
 /// Selects an option of a list.
@@ -212,7 +217,7 @@ async fn one_line_says_that_the_invariants_hold_and_opens_to_their_names() {
 async fn a_violation_is_reported_with_a_button_to_seek_to_it() {
     mount().await;
     // Its variation switches off one of Raft's safety rules.
-    choose("[data-testid='scenario']", "raft-figure-8").await;
+    open_example("raft-figure-8").await;
     expect("h1", |title| title == "On a majority, but not committed").await;
     click("[data-testid='try-1']").await;
     find("[data-testid='violation'][data-invariant='leader-completeness']").await;
@@ -250,8 +255,7 @@ async fn a_scenario_file_is_opened_and_can_be_shared() {
     give_file("mine.toml", OWN, false);
     expect("h1", |title| title == "Two servers of my own").await;
     assert_eq!(text("[data-testid='kicker']").await, "Scenario from mine.toml");
-    let pick: web_sys::HtmlSelectElement = find("[data-testid='scenario']").await.unchecked_into();
-    assert_eq!(pick.value(), "file:");
+    assert_eq!(text("[data-testid='run-name']").await, "Two servers of my own (mine.toml)");
     let seed: web_sys::HtmlInputElement = find("[data-testid='seed']").await.unchecked_into();
     assert_eq!(seed.value(), "7");
     click("[data-testid='share']").await;
@@ -296,8 +300,8 @@ async fn any_other_toml_file_is_simply_stored() {
 async fn a_run_compared_with_itself_has_the_same_outcomes() {
     mount().await;
     click("[data-testid='compare']").await;
-    find("[data-testid='world-a'] [data-testid='server-S1']").await;
-    find("[data-testid='world-b'] [data-testid='server-S1']").await;
+    find("[data-testid='world-a'] .board").await;
+    find("[data-testid='world-b'] .board").await;
     let head = text("[data-testid='outcomes'] thead").await;
     assert!(head.contains("B − A"), "{head}");
     // Compare a run with itself: every outcome must be the same.

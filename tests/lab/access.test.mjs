@@ -25,7 +25,7 @@ test("every name contains its visible label", () => onEach([DESKTOP, PHONE], IDL
   await lab.click("tab-inspect");
   await assertNamesHaveLabels(lab);
   for (const slug of ["three-coordinators", "zone-outage-repair", "active-standby"]) {
-    await lab.select("scenario", slug);
+    await lab.openExample(slug);
     await assertNamesHaveLabels(lab);
   }
   await lab.click("view-spacetime");
@@ -83,12 +83,7 @@ test("the policy and chaos panels take and restore the focus", () => withLab(DES
   await lab.locate("body:not(:has(.drawer)) [data-testid=server-S2]:focus");
 }));
 
-test("type-ahead in a list triggers no shortcuts", () => withLab(DESKTOP, IDLE, async (lab) => {
-  await lab.focus("scenario");
-  // "t" is not a shortcut, but some of the letters after it are.
-  await lab.page.keyboard.type("three");
-  await lab.expectNone("dialog[open], .drawer, [data-testid=chaos-panel]");
-  // This list has no type-ahead.
+test("a shortcut works while a list has the focus", () => withLab(DESKTOP, IDLE, async (lab) => {
   await lab.focus("speed");
   await lab.press("w");
   await lab.locate("dialog[open]");

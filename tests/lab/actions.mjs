@@ -49,13 +49,9 @@ export async function audit(lab) {
   return lab.text("audit-report");
 }
 
-/** Clicks a button in the top bar. On a phone, it opens the overflow menu first. */
-export async function clickInBar(lab, id) {
-  const more = await lab.find("more");
-  if ((await more.isVisible()) && (await more.getAttribute("aria-expanded")) === "false") {
-    await more.click();
-  }
-  await lab.click(id);
+/** On a phone, the toolbar has no room for this dialog's own button. */
+export function openNewCluster(lab) {
+  return lab.click("runs", "open-new-cluster");
 }
 
 export async function closeDialog(lab) {
@@ -65,7 +61,7 @@ export async function closeDialog(lab) {
 }
 
 export async function pickScenario(lab, { slug, title }) {
-  await lab.select("scenario", slug);
+  await lab.openExample(slug);
   await lab.until((title) => document.querySelector("main h1").textContent === title, `${slug} opens`, title);
 }
 

@@ -55,7 +55,9 @@ const withLayoutChecks = (address, journey) => withLab(DESKTOP, address, async (
 });
 
 test("nothing overlaps in any scenario at any size", () => withLayoutChecks(IDLE, async (lab, check) => {
-  const slugs = await lab.evaluate(() => [...document.querySelector("[data-testid=scenario]").options].map((option) => option.value));
+  await lab.click("runs");
+  const slugs = await lab.evaluate(() => [...document.querySelectorAll(".example-topics button")].map((button) => button.dataset.testid.replace("example-", "")));
+  await closeDialog(lab);
   const seen = new Set();
   for (const slug of sample(slugs, 20)) {
     await pickScenario(lab, scenario(slug));
@@ -95,8 +97,8 @@ test("nothing overlaps in any dialog or view at any size", () => withLayoutCheck
   await lab.setSpeed("5×");
   await lab.runFor(10_000);
   await pause(lab);
-  for (const dialog of ["new-cluster", "write-open", "partition-open", "command-open", "help", "share", "export", "runs", "why-draft.txt"]) {
-    await lab.click(dialog);
+  for (const dialog of ["new-cluster", "write-open", "partition-open", "command-open", "more help", "share", "runs", "why-draft.txt"]) {
+    await lab.click(...dialog.split(" "));
     await lab.locate("dialog[open]");
     await check(dialog);
     await closeDialog(lab);
@@ -132,7 +134,7 @@ test("nothing overlaps in any dialog or view at any size", () => withLayoutCheck
   await lab.locate(".branch-menu");
   await check("the menu of a branch");
   await lab.press("Escape");
-  await lab.click("compare");
+  await lab.click("more", "compare");
   await lab.find("compare-summary");
   await check("compare");
   await lab.click("change-b");
@@ -168,11 +170,11 @@ test("nothing overlaps with long, wide and right-to-left names on 1 to 50 server
     await chooseFile(lab, "names.toml", withLongNames(servers));
     await lab.find(`server-S${servers}`);
     // A rejected scenario would leave the page unchanged.
-    await lab.locate("[data-testid=scenario] option[value='file:']:checked");
+    await lab.expectText("run-name", "names.toml");
     await check(`${servers} servers`);
   }
   const service = '[[services]]\nname = "clock"\nmode = "active-standby"\nservers = ["S4", "S5"]\n';
   await chooseFile(lab, "mixed.toml", withLongNames(5) + service);
-  await lab.find("service");
+  await lab.expectText("run-name", "mixed.toml");
   await check("a service beside files");
 }));

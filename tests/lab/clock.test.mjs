@@ -108,7 +108,7 @@ test("the log follows the run until the user scrolls up", () => onEach(sample([D
 }));
 
 test("the log follows a split brain in real time", () => withLab(DESKTOP, IDLE, async (lab) => {
-  await lab.select("scenario", "split-brain");
+  await lab.openExample("split-brain");
   await lab.setSpeed("1×");
   await until(async () => {
     const state = await lab.evaluate(logState);

@@ -5,13 +5,13 @@ import { test } from "node:test";
 
 import { until } from "../site/browser.mjs";
 import { DESKTOP, PHONE, onEach, withLab } from "../site/lab.mjs";
-import { chooseFile, clickInBar, dropFile, dropFiles, pause } from "./actions.mjs";
+import { chooseFile, dropFile, dropFiles, pause } from "./actions.mjs";
 import { IDLE, projectFile } from "./engine.mjs";
 import { INVALID_SCENARIO, OWN_SCENARIO } from "./samples.mjs";
 
-async function exportAs(lab, format) {
-  await lab.click("export");
-  return lab.download(`export-${format}`);
+async function exportAs(lab, id) {
+  await lab.click("share");
+  return lab.download(id);
 }
 
 async function assertSelfContained(lab, svg) {
@@ -34,7 +34,7 @@ test("a teacher opens a scenario of their own and shares it", () => onEach([DESK
   await lab.expectText("toast", "acks now belongs in [protocol] instead of [policy]");
   await lab.assertAccessible();
   await lab.assertFitsWidth();
-  await clickInBar(lab, "share");
+  await lab.click("share");
   const link = await lab.value("share-link");
   await lab.page.goto("about:blank");
   await lab.page.goto(link);
@@ -47,7 +47,7 @@ test("a dropped scenario is offered by keyboard too", () => withLab(DESKTOP, IDL
   lab.page.on("filechooser", () => (pickers += 1));
   await lab.focus("server-S1");
   await lab.press("o");
-  await lab.click("open-scenario");
+  await lab.click("runs", "open-scenario");
   await until(() => pickers === 2, "the key and the button have each opened the file picker");
   await dropFile(lab, "slow.toml", OWN_SCENARIO);
   assert.match(await lab.text("scenario-offer"), /A slow zone of my own/);
@@ -55,7 +55,7 @@ test("a dropped scenario is offered by keyboard too", () => withLab(DESKTOP, IDL
   await lab.focus("scenario-open");
   await lab.press("Enter");
   await lab.expect("server-S4", "data-role", "replica");
-  await lab.select("scenario", "one-copy");
+  await lab.openExample("one-copy");
   await lab.expect("server-S1", "data-status", "up");
   assert.equal(await lab.text("kicker"), "Scenario");
 }));
@@ -78,14 +78,14 @@ test("sharing a run too large for a link shows an explanation", () => withLab(DE
 
 test("events, metrics and the scenario are exported", () => withLab(DESKTOP, IDLE, async (lab) => {
   await pause(lab);
-  const events = await exportAs(lab, "json-lines");
+  const events = await exportAs(lab, "export-json-lines");
   assert.equal(events.name, "three-copies.jsonl");
   const lines = events.text.trimEnd().split("\n").map((line) => JSON.parse(line));
   assert.ok(lines.length > 20 && lines.every(({ sentence }) => typeof sentence === "string"));
-  const metrics = await exportAs(lab, "csv");
+  const metrics = await exportAs(lab, "export-csv");
   assert.equal(metrics.name, "three-copies-figures.csv");
   assert.match(metrics.text, /^figure,value,unit\r\n(.+\r\n){3}/);
-  await lab.click("export", "export-toml");
+  await lab.click("share");
   const source = await lab.download("share-file");
   assert.equal(source.name, "three-copies.toml");
   assert.equal(source.text, projectFile("scenarios/three-copies.toml"));
@@ -94,10 +94,10 @@ test("events, metrics and the scenario are exported", () => withLab(DESKTOP, IDL
 test("the view on the screen is exported as a self-contained SVG and as a PNG", () => withLab(DESKTOP, IDLE, async (lab) => {
   for (const [view, slug] of [["table", "table"], ["stage", "stage"], ["spacetime", "space-time"]]) {
     await lab.click(`view-${view}`);
-    const svg = await exportAs(lab, "svg");
+    const svg = await exportAs(lab, "save-svg");
     assert.equal(svg.name, `three-copies-${slug}.svg`);
     await assertSelfContained(lab, svg.text);
-    const png = await exportAs(lab, "png");
+    const png = await exportAs(lab, "save-png");
     assert.match(png.name, /\.png$/);
     assert.equal(png.bytes.toString("ascii", 1, 4), "PNG");
   }

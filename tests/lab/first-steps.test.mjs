@@ -96,7 +96,7 @@ test("each documented shortcut works", () => withLab(DESKTOP, DEFAULT_LAB, async
   await lab.click("policy-close");
   await shortcut(lab, "c");
   await lab.find("chaos-start");
-  await lab.click("chaos-close", "compare");
+  await lab.click("chaos-close", "more", "compare");
   await lab.find("compare-summary");
   await lab.click("compare-close");
   await lab.find("server-S1");

@@ -15,11 +15,11 @@ const STALE_READ = `{:process 0, :type :invoke, :f :write, :value "<b>"}
 const STARTS_AT_ZERO = "0 :invoke :read nil\n0 :ok :read 0\n1 :invoke :cas [0 1]\n1 :fail :cas [0 1]\n";
 
 test("a stale read is marked and its bar leads to its moment", () => withLab(DESKTOP, IDLE, async (lab) => {
-  await lab.select("scenario", "stale-reads");
+  await lab.openExample("stale-reads");
   await lab.find("client-C2");
   await lab.setSpeed("1×");
   await lab.runFor(3000);
-  await lab.click("history-open");
+  await lab.click("tab-client", "history-open");
   await lab.expect("history-answer", "data-answer", "no");
   assert.match(await lab.text("history-promise"), /doesn't promise/);
   await lab.assertAccessible();

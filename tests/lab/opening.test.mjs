@@ -94,7 +94,7 @@ test("a heavy link opens if it is left alone", () => withLab(DESKTOP, IDLE, asyn
 
 test("opening is cancelled by another scenario or by Escape", () => withLab(DESKTOP, IDLE, async (lab) => {
   await startOpening(lab, HEAVY);
-  await lab.select("scenario", "split-brain");
+  await lab.openExample("split-brain");
   await release(lab);
   await lab.expect("undo", "aria-label", `Undo: ${scenario("split-brain").title}`);
   await assertNotOpening(lab);

@@ -46,7 +46,7 @@ test("every section passes axe, arrows change a value, and Escape asks before di
 
 test("the protocol is chosen with its own settings and applied by a rerun", () => onEach([DESKTOP, PHONE], IDLE, async (lab) => {
   // This scenario sets rules that a chain does not have.
-  await lab.select("scenario", "ack-one");
+  await lab.openExample("ack-one");
   await lab.locate("[data-testid=undo]:enabled");
   for (const [name, own, other] of [["chain", "in-flight", "acks"], ["primary-replica", "acks", "in-flight"]]) {
     await chooseProtocol(lab, name);

@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { DESKTOP, PHONE, withDefaultView, withLab } from "../site/lab.mjs";
-import { clickInBar, write } from "./actions.mjs";
+import { openNewCluster, write } from "./actions.mjs";
 import { IDLE } from "./engine.mjs";
 
 test("a forced timeout elects another leader", () => withLab(DESKTOP, IDLE, async (lab) => {
-  await lab.select("scenario", "raft-election");
+  await lab.openExample("raft-election");
   // This pauses at the start, so that the commands come at the same moment on every machine.
   await lab.click("back");
   await lab.expect("server-S1", "data-role", "leader");
@@ -20,11 +20,11 @@ test("a forced timeout elects another leader", () => withLab(DESKTOP, IDLE, asyn
 }));
 
 test("quorums have brackets, and erasure codes their shards and file", () => withLab(DESKTOP, IDLE, async (lab) => {
-  await lab.select("scenario", "quorum-overlap");
+  await lab.openExample("quorum-overlap");
   await lab.setSpeed("1×");
   await lab.find("overlap-S2");
   await lab.assertAccessible();
-  await lab.select("scenario", "erasure-any-two");
+  await lab.openExample("erasure-any-two");
   await lab.expect("copy-S2-data 2", "data-health", "gone");
   await lab.expect("copy-S6-parity 2", "data-health", "fresh");
   await lab.expectText("rebuilt-state", "photo.svg, in shards");
@@ -34,7 +34,7 @@ test("quorums have brackets, and erasure codes their shards and file", () => wit
 
 test("a new cluster starts empty, shows its files and survives a reload", () => withLab(withDefaultView(DESKTOP), "#/lab", async (lab) => {
   await lab.locate(".page:has([data-testid=stage]):not(:has(.toast))");
-  await clickInBar(lab, "new-cluster");
+  await openNewCluster(lab);
   await lab.select("cluster-software", "raft");
   await lab.fill("cluster-servers", "5");
   await lab.fill("cluster-zones", "6");
@@ -67,7 +67,7 @@ test("a new cluster starts empty, shows its files and survives a reload", () => 
 
 test("a real database has its own names on a phone", () => withLab(PHONE, "#/labs", async (lab) => {
   await lab.expectText("toast", "There is no page at #/labs.");
-  await clickInBar(lab, "new-cluster");
+  await openNewCluster(lab);
   await lab.select("cluster-software", "postgresql");
   await lab.click("cluster-create");
   await lab.expect("button-S1", "aria-label", "Kill pg1");

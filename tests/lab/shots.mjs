@@ -145,7 +145,7 @@ test("the tour of the lab, on one sheet", () => withLab(DESKTOP, DEFAULT_LAB, as
   await lab.press("Home");
   await lab.click("server-S3", "action-crash");
   await take("Go back and act: a branch begins, and the old future stays.");
-  await lab.click("compare");
+  await lab.click("more", "compare");
   await lab.find("compare-summary");
   await take("Compare both: one clock, the first difference, and the outcome.");
 

@@ -64,7 +64,7 @@ test("axe finds nothing in the diagram in the dark or on a phone", () => onEach(
 }));
 
 test("the diagram opens at the violation and explains its causes", () => withLab(DESKTOP, IDLE, async (lab) => {
-  await lab.select("scenario", "ack-none");
+  await lab.openExample("ack-none");
   await lab.setSpeed("1×");
   await lab.click("try-1");
   await lab.locate("[data-testid=outcome-1]:not([data-outcome=due])");

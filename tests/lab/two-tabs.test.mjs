@@ -111,9 +111,9 @@ test("two tabs that continue one saved run each keep their own", () => withLab(D
 }));
 
 test("a caption that another tab adds is not overwritten", () => withLab(DESKTOP, IDLE, async (first) => {
-  await first.click("caption-open");
+  await first.click("more", "caption-open");
   await first.inSecondTab(IDLE, async (second) => {
-    await second.click("caption-open");
+    await second.click("more", "caption-open");
     await second.paste("caption-text", "From the second tab");
     await second.click("caption-add");
     await first.find("demo-move-1");

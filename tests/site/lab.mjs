@@ -189,6 +189,12 @@ class Lab {
     await list.selectOption(option);
   }
 
+  async openExample(slug) {
+    await this.click("runs");
+    await this.clickAt(`details:has(${byId(`example-${slug}`)}) summary`);
+    await this.click(`example-${slug}`);
+  }
+
   setSpeed(label) {
     return this.select("speed", { label });
   }

@@ -242,7 +242,7 @@ const VIEWS = {
   front: "#front [data-testid=stage]",
   table: "#front .board",
   gallery: "#front .gallery",
-  lab: "#app [data-testid=view-spacetime]",
+  lab: "#app [data-testid=seek]",
   "lab's table": "#app [data-testid=table]",
   "lab's stage": "#app [data-testid=stage]:not([role=grid])",
   "space-time diagram": "#app [data-testid=spacetime]",

@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::View;
+use replicarium_player::view::share::Page;
 
 use crate::act::compare::Move;
 use crate::act::spacetime::SpaceTimeAct;
@@ -69,10 +70,10 @@ const HELP: [(&str, &str); 25] = [
     ("A", "Add a server"),
     ("P", "Partition the network (on a server: promote it)"),
     ("H", "Restore the links"),
-    ("E", "Open the policy editor"),
+    ("E", "Change the protocol and its settings"),
     ("C", "Chaos and workload (on a server: crash it)"),
     ("O", "Open a scenario file"),
-    ("S", "Export the run, its metrics, the scenario or a picture"),
+    ("S", "Share the run, or save a picture or its data"),
     ("M", "Compare two runs, or close the comparison"),
     ("N", "In a comparison: go to the next difference (add Shift for the previous one)"),
     (":", "Type a command or change a setting"),
@@ -132,7 +133,7 @@ pub(crate) fn interpret(key: &str, focus: Focus) -> Option<Act> {
         "e" | "E" => Some(Act::Policy(PolicyAct::Open)),
         "c" | "C" => Some(Act::Policy(PolicyAct::ToggleChaos)),
         "o" | "O" => Some(Act::Import(ImportAct::ChooseScenario)),
-        "s" | "S" => Some(Act::Open(Dialog::Export)),
+        "s" | "S" => Some(Act::Share(Page::Share)),
         "m" | "M" => Some(Act::Compare(Move::Open)),
         "n" => Some(Act::Compare(Move::NextDifference)),
         "N" => Some(Act::Compare(Move::PreviousDifference)),

@@ -7,6 +7,7 @@ pub(crate) enum Export {
     JsonLines,
     /// The metrics, as CSV.
     Figures,
+    /// The scenario without its outcome, which would give an exercise's answer away.
     Scenario,
     /// An image of the current moment in the view that is shown.
     Svg,

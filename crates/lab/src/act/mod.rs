@@ -116,9 +116,10 @@ pub(crate) enum Dialog {
     /// A scenario file, which may be invalid.
     ScenarioFile(Candidate),
     Preview(FilePreview),
-    /// The runs saved in the browser.
+    /// What can be opened, with the runs saved in the browser.
     Runs(SavedRunList),
-    Export,
+    /// The address of a comparison.
+    ShareComparison(String),
     /// A text field for any command.
     Command,
     Why,

@@ -18,13 +18,7 @@ impl Dismiss {
         let document = dom::document()?;
         // Use the capture phase, so that Escape closes the menu and nothing behind it.
         let first = EventListenerOptions::run_in_capture_phase();
-        let elsewhere = close.clone();
-        let press = EventListener::new_with_options(&document, "pointerdown", first, move |event| {
-            let pressed = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-            if pressed.is_none_or(|element| element.closest(own).ok().flatten().is_none()) {
-                elsewhere.emit(());
-            }
-        });
+        let press = on_press_outside(own, close.clone())?;
         let key = EventListener::new_with_options(&document, "keydown", first, move |event| {
             if event.dyn_ref::<KeyboardEvent>().is_some_and(|event| event.key() == "Escape") {
                 event.stop_propagation();
@@ -34,4 +28,15 @@ impl Dismiss {
         });
         Some(Self { _listeners: [press, key] })
     }
+}
+
+/// Listens for a press on anything that doesn't match `own`.
+pub(crate) fn on_press_outside(own: &'static str, close: Callback<()>) -> Option<EventListener> {
+    let first = EventListenerOptions::run_in_capture_phase();
+    Some(EventListener::new_with_options(&*dom::document()?, "pointerdown", first, move |event| {
+        let pressed = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        if pressed.is_none_or(|element| element.closest(own).ok().flatten().is_none()) {
+            close.emit(());
+        }
+    }))
 }

@@ -11,6 +11,7 @@ use super::{CompactStory, Story};
 use crate::act::Act;
 use crate::design::{self, Software};
 use crate::effect::{Effect, Effects};
+use crate::glossary::explained;
 use crate::stage::snapshot::Snapshot;
 use crate::time::speed::{DEFAULT_SPEED, REAL_TIME};
 
@@ -93,6 +94,6 @@ impl StoryPanel {
     /// The line above the table.
     pub(crate) fn view_design(&self, snapshot: &Snapshot) -> Html {
         let zones: Vec<_> = snapshot.last_changed.servers.iter().map(|server| server.zone).collect();
-        html! { <span key="design" class="design-summary" data-testid="design-summary">{ self.software.summary(&zones) }</span> }
+        html! { <span key="design" class="design-summary" data-testid="design-summary">{ explained(&self.software.summary(&zones), 3) }</span> }
     }
 }

@@ -3,17 +3,16 @@
 use replicarium_engine::replication::GroupPlacement;
 use replicarium_engine::world::{Command, CommandError, CopyCount, View};
 use replicarium_session::{BranchError, Session};
-use replicarium_stage::scene::focus::has_adjustable_files;
 use replicarium_stage::words::list;
 
-use super::{NewFile, rerun};
+use super::{NewFile, are_adjustable, rerun};
 use crate::act::{Act, PolicyAct, RestartAct};
 use crate::effect::{Effects, Toast};
 use crate::labels;
 
 /// Makes a new file adjustable where the scenario's files are. Elsewhere it has to share their log and their window.
 pub(crate) fn adapt_new_file(command: &mut Command, session: &Session, view: &View) {
-    if has_adjustable_files(session.scenario())
+    if are_adjustable(session)
         && let Some(new) = NewFile::of(command)
         && view.ledger.rows.iter().all(|row| row.name != new.name)
     {
@@ -78,5 +77,5 @@ impl CopyChange {
 }
 
 fn offer_policy(text: String, out: &mut Effects) {
-    out.offer(Toast::error(text), "Open the policy", || Act::Policy(PolicyAct::Open));
+    out.offer(Toast::error(text), "Open the settings", || Act::Policy(PolicyAct::Open));
 }

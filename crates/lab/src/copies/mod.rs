@@ -8,10 +8,19 @@ mod tests;
 
 use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{Command, FileRequest, Placement, View};
+use replicarium_session::Session;
+use replicarium_stage::scene::focus::has_adjustable_files;
 use replicarium_stage::words::list;
+
+use crate::design;
 
 /// More servers than this are counted instead of named.
 const NAMES_LIMIT: usize = 6;
+
+/// Whether − and + can change the copies of this run's files.
+pub(crate) fn are_adjustable(session: &Session) -> bool {
+    has_adjustable_files(session.scenario()) || design::has_adjustable_files(session)
+}
 
 /// The parts of a write that matter if it creates its file.
 pub(crate) struct NewFile<'a> {

@@ -6,9 +6,9 @@ use replicarium_engine::sim::FileId;
 use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{Command, CopyCount, View};
 use replicarium_session::Session;
-use replicarium_stage::scene::focus::has_adjustable_files;
 use yew::prelude::*;
 
+use super::are_adjustable;
 use crate::act::Act;
 
 /// How many copies the adjustable files should have. The ledger shows only those that they do have.
@@ -17,7 +17,7 @@ pub(crate) struct WantedCopies(BTreeMap<FileId, CopyCount>);
 
 impl WantedCopies {
     pub(crate) fn of(session: &Session, view: &View) -> Self {
-        if !has_adjustable_files(session.scenario()) {
+        if !are_adjustable(session) {
             return Self::default();
         }
         let wanted = |row: &LedgerRow| Some((row.file, session.describe(row.file)?.wanted?));

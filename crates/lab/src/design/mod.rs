@@ -10,12 +10,12 @@ use std::sync::Arc;
 use replicarium_engine::replication::{Policy, ProtocolKind, counted};
 use replicarium_engine::sim::ZoneId;
 use replicarium_player::table;
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Scenario, toml_string};
 use replicarium_session::Session;
 use replicarium_systems::{Configuration, System};
 
 const SLUG: &str = "my-cluster";
-const TITLE: &str = "My cluster";
+pub(crate) const TITLE: &str = "My cluster";
 /// Without retries, the first write after a failover would go to the dead leader and time out. A database's preset has
 /// its own client.
 const CLIENT: &str = "[[clients]]\ntime_out = \"5 s\"\nattempts = 40\n";
@@ -99,8 +99,9 @@ pub(crate) struct Design {
 
 impl Design {
     /// A scenario without files, plan or story. The error is a sentence for the user.
-    pub(crate) fn scenario(self) -> Result<Scenario, String> {
+    pub(crate) fn scenario(self, name: &str) -> Result<Scenario, String> {
         self.check()?;
+        let title = toml_string(if name.trim().is_empty() { TITLE } else { name.trim() });
         let software = match self.software {
             Software::Protocol(protocol) => {
                 let retries = if protocol.description(&Policy::default()).splits_files() { SLOW_RETRIES } else { "" };
@@ -115,7 +116,7 @@ impl Design {
         // Neighbours share a zone, so that the columns of a zone are side by side.
         let letters = (0..self.servers).filter_map(|index| ('A'..='Z').nth(index * self.zones / self.servers));
         let zones = letters.map(|letter| format!("\"{letter}\"")).collect::<Vec<_>>().join(", ");
-        let text = format!("version = 2\ntitle = \"{TITLE}\"\n\n[cluster]\nzones = [{zones}]\n\n{software}");
+        let text = format!("version = 2\ntitle = {title}\n\n[cluster]\nzones = [{zones}]\n\n{software}");
         Scenario::parse(&format!("{SLUG}.toml"), &text).map_err(|error| format!("This can't run: {}.", error.message))
     }
 
@@ -135,7 +136,7 @@ impl Design {
 
 /// Whether a scenario comes from *New cluster*, and nobody has written a story for it since.
 pub(crate) fn is_new_cluster(scenario: &Scenario) -> bool {
-    scenario.title == TITLE && !has_texts(scenario)
+    (scenario.slug == SLUG || scenario.title == TITLE) && !has_texts(scenario)
 }
 
 fn has_texts(scenario: &Scenario) -> bool {
@@ -178,7 +179,12 @@ pub(crate) fn is_own(session: &Session) -> bool {
     session.scenario().slug == SLUG
 }
 
-/// The name of a saved run. All designs have one title, so theirs also says what is in them.
+/// Whether each file of a *New cluster* gets a group of its own. A database keeps all its files in one log.
+pub(crate) fn has_adjustable_files(session: &Session) -> bool {
+    is_own(session) && session.description().has_leader() && session.scenario().system().is_none()
+}
+
+/// The name of a saved run. Several designs may have one title, so theirs also says what is in them.
 pub(crate) fn entry_title(session: &Session) -> String {
     let title = &session.scenario().title;
     if is_own(session) {

@@ -17,7 +17,7 @@ fn every_design_starts_empty_and_takes_a_write_at_once() {
         let range = software.servers();
         for servers in [*range.start(), range.start() + 1, table::SERVERS_LIMIT.min(*range.end())] {
             let design = Design { software, servers, zones: servers.min(2) };
-            let scenario = Arc::new(design.scenario().unwrap());
+            let scenario = Arc::new(design.scenario("").unwrap());
             assert_eq!(Software::of(&scenario), software);
             assert!(story(&scenario).is_none());
             let mut session = Session::new(&scenario, scenario.seed);
@@ -35,7 +35,7 @@ fn every_design_starts_empty_and_takes_a_write_at_once() {
 #[test]
 fn the_first_write_after_a_failover_succeeds() {
     for keyword in ["primary-replica", "chain", "raft", "quorum", "multi-primary"] {
-        let mut session = Session::new(&Arc::new(design(keyword, 5, 2).scenario().unwrap()), 61);
+        let mut session = Session::new(&Arc::new(design(keyword, 5, 2).scenario("").unwrap()), 61);
         let write =
             Command::Write { file: "a".to_owned(), content: Content::new(b"Hello"), placement: Placement::EveryServer };
         for command in [write.clone(), Command::Kill { server: ServerId(1) }, write] {
@@ -49,15 +49,15 @@ fn the_first_write_after_a_failover_succeeds() {
 
 #[test]
 fn neighbours_share_a_zone() {
-    assert_eq!(design("raft", 5, 2).scenario().unwrap().settings.servers, [0, 0, 0, 1, 1].map(ZoneId));
+    assert_eq!(design("raft", 5, 2).scenario("").unwrap().settings.servers, [0, 0, 0, 1, 1].map(ZoneId));
     let largest = design("raft", 50, 26);
-    let summary = largest.software.summary(&largest.scenario().unwrap().settings.servers);
+    let summary = largest.software.summary(&largest.scenario("").unwrap().settings.servers);
     assert_eq!(summary, "Raft on 50 servers in 26 zones");
 }
 
 #[test]
 fn an_impossible_design_is_refused_with_the_possible_range() {
-    let error = |keyword, servers, zones| design(keyword, servers, zones).scenario().unwrap_err();
+    let error = |keyword, servers, zones| design(keyword, servers, zones).scenario("").unwrap_err();
     assert_eq!(error("erasure", 5, 1), "Erasure coding can start with 6 to 50 servers here.");
     assert_eq!(error("mongodb", 8, 1), "MongoDB can start with 1 to 7 servers here.");
     assert_eq!(error("raft", 0, 0), "Raft can start with 1 to 50 servers here.");

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::modal::Modal;
 use crate::act::{Act, RestartAct};
-use crate::design::{Design, Software, ZONES_LIMIT};
+use crate::design::{Design, Software, TITLE, ZONES_LIMIT};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
@@ -19,6 +19,7 @@ pub(crate) struct Props {
 }
 
 pub(crate) enum Message {
+    Name(String),
     Software(Software),
     Servers(String),
     Zones(String),
@@ -26,6 +27,7 @@ pub(crate) enum Message {
 
 /// The numbers are kept as they were typed.
 pub(crate) struct NewClusterDialog {
+    name: String,
     software: Software,
     servers: String,
     /// Until the user sets it, it follows the servers.
@@ -49,7 +51,12 @@ impl Component for NewClusterDialog {
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
-        Self { software: Software::Protocol(Policy::default().files), servers: USUAL.to_string(), zones: None }
+        Self {
+            name: String::new(),
+            software: Software::Protocol(Policy::default().files),
+            servers: USUAL.to_string(),
+            zones: None,
+        }
     }
 
     fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
@@ -58,6 +65,7 @@ impl Component for NewClusterDialog {
                 self.software = software;
                 self.servers = self.design().servers.max(*software.servers().start()).to_string();
             }
+            Message::Name(name) => self.name = name,
             Message::Servers(servers) => self.servers = servers,
             Message::Zones(zones) => self.zones = Some(zones),
         }
@@ -67,7 +75,7 @@ impl Component for NewClusterDialog {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let act = ctx.props().act.clone();
         let design = self.design();
-        let scenario = design.scenario().map(Arc::new);
+        let scenario = design.scenario(&self.name).map(Arc::new);
         let range = self.software.servers();
         let option = |software: Software| {
             html! { <option value={software.keyword()} selected={software == self.software}>{ software.title() }</option> }
@@ -108,13 +116,16 @@ impl Component for NewClusterDialog {
                                 value={self.zones.clone().unwrap_or_else(|| design.zones.to_string())} oninput={typed(Message::Zones)} />
                         </label>
                     </div>
+                    <label>{ "Name, to find it among your runs" }
+                        <input type="text" maxlength="60" placeholder={TITLE} data-testid="cluster-name" value={self.name.clone()} oninput={typed(Message::Name)} />
+                    </label>
                     <div class="cluster-preview" role="status" data-testid="cluster-preview">
                         { match &scenario {
                             Ok(scenario) => preview(scenario),
                             Err(error) => html! { <p class="error-message">{ error.clone() }</p> },
                         } }
                     </div>
-                    <p class="note">{ "The servers of a zone lose power together. The cluster starts without files, and with default settings that you can change under Policy." }</p>
+                    <p class="note">{ "The servers of a zone lose power together. The cluster starts without files, and with default settings that you can change later." }</p>
                     <div class="modal-actions">
                         <button type="button" onclick={act.reform(|_| Act::CloseDialog)}>{ "Cancel" }</button>
                         <button type="submit" class="primary" disabled={scenario.is_err()} data-testid="cluster-create">{ "Create the cluster" }</button>

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::modal::Modal;
 use crate::act::{Act, PlaybackAct};
 
-pub(crate) fn draw(page: Page, host: Host, run: &RunSnapshot, act: &Callback<Act>) -> Html {
+pub(crate) fn draw(page: Page, host: Host, run: &RunSnapshot, exports: Html, act: &Callback<Act>) -> Html {
     let props = share::Props {
         page,
         host,
@@ -14,7 +14,11 @@ pub(crate) fn draw(page: Page, host: Host, run: &RunSnapshot, act: &Callback<Act
         open: act.reform(Act::Share),
         close: act.reform(|()| Act::CloseDialog),
         advance: act.reform(|to| Act::Playback(PlaybackAct::ShowStep(to))),
-        pictures: Callback::from(|_| Html::default()),
+        pictures: Callback::from(move |_| exports.clone()),
     };
-    html! { <Modal key={page.title()} title={page.title()} wide={page != Page::File} act={act.clone()}>{ share::draw(props) }</Modal> }
+    html! { <Modal key={page.title()} title={page.title()} wide=true act={act.clone()}>{ share::draw(props) }</Modal> }
+}
+
+pub(crate) fn comparison(address: &str, act: &Callback<Act>) -> Html {
+    html! { <Modal key="comparison" title={Page::Share.title()} wide=true act={act.clone()}>{ share::comparison(address.to_owned()) }</Modal> }
 }

@@ -9,7 +9,8 @@ use replicarium_session::Session;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::act::{Act, Draft};
+use crate::act::{Act, Draft, ImportAct};
+use crate::browser::files;
 use crate::copies::placement_label;
 use crate::dialogs::modal::Modal;
 use crate::labels::Shared;
@@ -22,7 +23,22 @@ pub(crate) fn of_draft(draft: &Draft, session: &Session, view: Shared<View>, act
         Opened::new_file(session, &view)
     };
     let writer = draft.client.map(|client| format!(" as {client}")).unwrap_or_default();
-    html! { <FileDialog key="write" title={format!("Write a file{writer}")} {opened} client={draft.client} {view} {act} /> }
+    let upload = (*draft == Draft::default()).then(|| upload(&act));
+    html! { <FileDialog key="write" title={format!("Write a file{writer}")} {opened} client={draft.client} {view} {act}>{ upload }</FileDialog> }
+}
+
+fn upload(act: &Callback<Act>) -> Html {
+    let act = act.clone();
+    let onchange = files::chosen(&Callback::from(move |list| {
+        act.emit(Act::CloseDialog);
+        act.emit(Act::Import(ImportAct::Drop(list)));
+    }));
+    html! {
+        <label class="file-upload">
+            { "Or store a file from your computer, up to 4 MiB" }
+            <input type="file" multiple=true data-testid="file-input" {onchange} />
+        </label>
+    }
 }
 
 pub(crate) fn of_copy(
@@ -46,10 +62,12 @@ pub(crate) struct Props {
     pub(crate) client: Option<replicarium_engine::sim::ClientId>,
     pub(crate) view: Shared<View>,
     pub(crate) act: Callback<Act>,
+    #[prop_or_default]
+    pub(crate) children: Html,
 }
 
 #[component]
-pub(crate) fn FileDialog(Props { title, opened, client, view, act }: &Props) -> Html {
+pub(crate) fn FileDialog(Props { title, opened, client, view, act, children }: &Props) -> Html {
     let chosen = use_state(|| Placement::EveryServer);
     // The list must not change under the user's choice.
     let offered = use_memo((), |()| placements(view));
@@ -72,7 +90,7 @@ pub(crate) fn FileDialog(Props { title, opened, client, view, act }: &Props) -> 
     });
     html! {
         <Modal title={title.clone()} act={act.clone()}>
-            <div class="file-dialog" {onsubmit}><FileForm opened={opened.clone()} fields={Some(fields)} act={give} /></div>
+            <div class="file-dialog" {onsubmit}><FileForm opened={opened.clone()} fields={Some(fields)} act={give} />{ children.clone() }</div>
         </Modal>
     }
 }

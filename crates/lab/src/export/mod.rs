@@ -1,10 +1,9 @@
 //! Exports the run, its metrics, its scenario and images of its views.
 
-pub(crate) mod dialog;
+pub(crate) mod buttons;
 mod events;
 
 use replicarium_engine::sim::Content;
-use replicarium_player::view::share::Page;
 use replicarium_report as report;
 use replicarium_session::Session;
 use replicarium_stage::export::Drawing;
@@ -19,7 +18,6 @@ use crate::spacetime;
 
 pub(crate) struct ExportSource<'a> {
     pub(crate) session: &'a Session,
-    pub(crate) is_exercise: bool,
     /// `None` during a comparison.
     pub(crate) view: Option<View>,
     pub(crate) draw_cluster: &'a dyn Fn() -> Option<Drawing>,
@@ -63,9 +61,7 @@ impl Exporter {
                 self.slice(out);
             }
             Export::Figures => save(&format!("{slug}-figures.csv"), &report::figures_csv(session), out),
-            // In an exercise, the outcome would give the answer away.
-            Export::Scenario if source.is_exercise => save(&format!("{slug}.toml"), &session.scenario().to_toml(), out),
-            Export::Scenario => out.send(Act::Share(Page::File)),
+            Export::Scenario => save(&format!("{slug}.toml"), &session.scenario().to_toml(), out),
             Export::Svg | Export::Png => save_picture(format, source, out),
         }
     }

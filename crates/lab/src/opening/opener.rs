@@ -124,7 +124,7 @@ impl Rollback {
             out.push(Effect::RestoreDialog(dialog));
         }
         move_focus_off_card(out);
-        header::reset_fields(branches.session().scenario(), branches.session().seed());
+        header::reset_seed(branches.session().seed());
         match self.trigger {
             Trigger::Page => {}
             Trigger::Link => {

@@ -5,7 +5,7 @@ use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::{OperationView, OutcomeView, View};
 use yew::prelude::*;
 
-use crate::act::{Act, FilePreview};
+use crate::act::{Act, AnalysisAct, FilePreview};
 use crate::labels::{self, Shared};
 use crate::names;
 use crate::panes::ledger::open_and_download_buttons;
@@ -46,6 +46,8 @@ impl Component for ClientPane {
                     <b>{ title }</b>
                     <small>{ "A request succeeds, is refused or gets no response." }</small>
                 </div>
+                <button key="history" class="check-history" title="Check whether what the clients saw is linearizable" data-testid="history-open"
+                    onclick={act.reform(|_| Act::Analysis(AnalysisAct::ShowHistory))}>{ "Check this history" }</button>
                 if view.operations.is_empty() {
                     <p key="none" class="pane-note">{ none }</p>
                 }

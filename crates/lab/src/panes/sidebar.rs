@@ -85,7 +85,7 @@ impl Sidebar {
     pub(crate) fn view_toggle(&self, has_violation: bool, act: &Callback<Act>) -> Html {
         html! {
             <button key="details" class="view-chip details-toggle" aria-expanded={(!self.is_folded).to_string()} data-testid="details-toggle"
-                title="The ledger, the metrics and the event log" onclick={act.reform(|_| Act::ToggleSidebar)}>
+                title="Other views and faults, the metrics and the event log" onclick={act.reform(|_| Act::ToggleSidebar)}>
                 { if self.is_folded { "Show details" } else { "Hide details" } }
                 if has_violation { <b class="alarm" role="img" aria-label=": an invariant is violated">{ " ✕" }</b> }
             </button>

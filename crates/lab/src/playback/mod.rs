@@ -13,7 +13,7 @@ use self::stepping::Stepper;
 use crate::act::{Act, PlaybackAct};
 use crate::effect::{Effect, Effects};
 use crate::stage::snapshot::Snapshot;
-use crate::time::speed::{DEFAULT_SPEED, SPEEDS, slowest_within};
+use crate::time::speed::{DEFAULT_SPEED, REAL_TIME, SPEEDS, slowest_within};
 use crate::time::throttle::Due;
 use crate::time::timeline::Timeline;
 
@@ -129,7 +129,11 @@ impl Playback {
         snapshot: &Snapshot,
         limit: Option<Time>,
     ) -> FrameOutcome {
-        if self.is_playing { self.clock.frame(at_ms, self.speed, session, snapshot, limit) } else { FrameOutcome::Idle }
+        if !self.is_playing {
+            return FrameOutcome::Idle;
+        }
+        let speed = if is_restore_waiting(session, snapshot) { self.speed.min(REAL_TIME) } else { self.speed };
+        self.clock.frame(at_ms, speed, session, snapshot, limit)
     }
 
     /// The parts of the page that may refresh now. During playback, text changes only a few times a second.
@@ -145,6 +149,11 @@ impl Playback {
             out.info("The run is paused. Play or step to see what happens.");
         }
     }
+}
+
+/// A restore can wait seconds for a timeout, which would be minutes of slow motion with nothing to see.
+fn is_restore_waiting(session: &Session, snapshot: &Snapshot) -> bool {
+    session.world().is_restoring() && snapshot.traffic().messages.iter().all(|message| message.file.is_none())
 }
 
 /// The time that is `span` ahead, or the limit if that comes first.

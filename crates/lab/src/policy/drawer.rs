@@ -78,6 +78,10 @@ impl Component for Drawer {
     fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         let act = &ctx.props().act;
         let emit = |what: PolicyAct| act.emit(Act::Policy(what));
+        // These buttons are about to go, and Escape only works while the focus is in the drawer.
+        if matches!(message, Message::Now | Message::Discard | Message::CloseAnyway(false)) {
+            crate::browser::dom::focus("[data-testid=policy-close]");
+        }
         match message {
             Message::Change(key, value) => self.change(key, value, ctx.props()),
             Message::Discard => {
@@ -105,9 +109,9 @@ impl Component for Drawer {
             })
         });
         names::shown(html! {
-            <aside class="drawer" aria-label="Policy" ref={self.root.clone()} data-testid="policy" {onkeydown}>
+            <aside class="drawer" aria-label="Settings" ref={self.root.clone()} data-testid="policy" {onkeydown}>
                 <header key="header">
-                    <h2>{ "Policy" }</h2>
+                    <h2>{ "Settings" }</h2>
                     <span class="protocol">{ rows::title(&ctx.props().settings, &ctx.props().scenario) }</span>
                     <button type="button" class="quiet" data-testid="policy-reset" onclick={link.callback(|_: MouseEvent| Message::Reset)}>
                         { "Reset" }</button>

@@ -2,7 +2,7 @@
 //!
 //! All branches are saved in `IndexedDB` and in the tab's own storage, so the run continues at once after a reload.
 
-pub(crate) mod dialog;
+pub(crate) mod list;
 mod view_settings;
 
 use std::rc::Rc;
@@ -75,7 +75,7 @@ impl SavedRuns {
                 out.send(switch_to(storage::new_id(), Branches::new(*session, ROOT_BRANCH_NAME)));
                 out.play();
                 if is_worth_saving(runs.branches()) {
-                    out.info("Your previous run is saved under Your runs.");
+                    out.info("Your previous run is saved. Press Open… to return to it.");
                 }
             }
             SavedRunsAct::Opened { id, branches } => {
@@ -176,7 +176,7 @@ pub(crate) fn keep_unreadable(run: UnreadableRun, out: &mut Effects) {
 }
 
 fn offer_unreadable(UnreadableRun { id, bytes, reason }: UnreadableRun, is_kept: bool, out: &mut Effects) {
-    let place = if is_kept { "You can find it under “Your runs”." } else { "This browser can't store it." };
+    let place = if is_kept { "Open… lists it under “Your runs”." } else { "This browser can't store it." };
     let text = format!("A saved run can't be opened: {reason}. {place}");
     out.offer(Toast::error(text), "Download it", move || download(&id, &bytes));
 }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::options::{Filter, Options};
 use super::{SpaceTimeAct, View};
-use crate::act::{Act, AnalysisAct};
+use crate::act::Act;
 use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -50,7 +50,7 @@ pub(crate) fn ViewBar(Props { view, options, heartbeats, has_table, act, childre
     };
     names::shown(html! {
         <div class="view-bar" role="group" aria-label="View">
-            <span key="switch" class="segments" role="group" aria-label="View mode">{ for buttons }</span>
+            <span key="switch" class="segments instrument" role="group" aria-label="View mode">{ for buttons }</span>
             if *view == View::SpaceTime {
                 <select key="filter" class="view-chip" aria-label="Events to highlight" data-testid="spacetime-filter" {onchange}>
                     { for Filter::EACH.into_iter().map(|each| html! {
@@ -67,8 +67,6 @@ pub(crate) fn ViewBar(Props { view, options, heartbeats, has_table, act, childre
                 <button key="in" class="icon" aria-label="Zoom in" title="Zoom in (+)" data-testid="spacetime-in" onclick={on(|| SpaceTimeAct::Zoom(true))}>{ "+" }</button>
                 <button key="export" title="Save the diagram as an SVG file" aria-label="Export SVG" data-testid="spacetime-export" onclick={on(|| SpaceTimeAct::Export)}><span class="wide">{ "Export " }</span>{ "SVG" }</button>
             } else {
-                <button key="history" class="view-chip" title="Check whether what the clients saw is linearizable" data-testid="history-open"
-                    onclick={act.reform(|_: MouseEvent| Act::Analysis(AnalysisAct::ShowHistory))}>{ "History" }</button>
                 { children.clone() }
             }
         </div>

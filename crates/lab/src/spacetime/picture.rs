@@ -12,6 +12,9 @@ use super::frame::{Frame, Orientation};
 use super::labels::{Anchor, Box, Places, Spot};
 use super::options::{Filter, Options};
 
+/// A label is left out if the same one is closer than so many pixels.
+const REPEAT_DISTANCE: f64 = 240.0;
+
 /// The maximum numbers of messages, marks and labels drawn.
 const ARROWS_LIMIT: usize = 260;
 const MARKS_LIMIT: usize = 520;
@@ -254,8 +257,16 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
     let mut labels = Vec::new();
     let mut named: Vec<&Mark> = marks.iter().filter(|mark| !mark.label.is_empty()).collect();
     named.sort_by_key(|mark| (std::cmp::Reverse(mark.importance), mark.at));
+    let mut labelled: Vec<&Mark> = Vec::new();
     for mark in named {
+        // Each file has its own failover, and one label says it for all.
+        let is_repeat =
+            |other: &&Mark| other.label == mark.label && (other.x - mark.x).hypot(other.y - mark.y) < REPEAT_DISTANCE;
+        if labelled.iter().any(is_repeat) {
+            continue;
+        }
         if let Some(spot) = places.find(&mark.label, &around(frame.orientation, mark.x, mark.y)) {
+            labelled.push(mark);
             let text = mark.label.clone();
             let event = mark.event;
             let importance = mark.importance;

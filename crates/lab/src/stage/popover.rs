@@ -1,11 +1,13 @@
 //! The popover that shows the menu of a stage element, next to that element.
 
+use gloo::events::EventListener;
 use replicarium_engine::sim::ZoneId;
 use wasm_bindgen::JsCast;
 use web_sys::{DomRect, Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::browser::dismiss::on_press_outside;
 use crate::browser::dom;
 use crate::course::locks::Locks;
 use crate::geometry::{Point, Rect};
@@ -41,14 +43,17 @@ pub(crate) struct Popover {
     is_new: bool,
     /// Whether its target may have moved.
     needs_reposition: bool,
+    _press_outside: Option<EventListener>,
 }
 
 impl Component for Popover {
     type Message = ();
     type Properties = Props;
 
-    fn create(_: &Context<Self>) -> Self {
-        Self { frame: NodeRef::default(), is_new: true, needs_reposition: false }
+    fn create(ctx: &Context<Self>) -> Self {
+        // The stage and the other targets handle their own clicks.
+        let press_outside = on_press_outside(".popover, .stage, [data-target]", ctx.props().go.reform(|()| None));
+        Self { frame: NodeRef::default(), is_new: true, needs_reposition: false, _press_outside: press_outside }
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {

@@ -1,13 +1,9 @@
-//! The roles of a service's instances, and the results of its calls.
+//! The roles of a service's instances.
 
-use replicarium_engine::check::Operations;
-use replicarium_engine::sim::{ServerId, Time};
+use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{Duty, View};
 use replicarium_stage::scene::duty_word;
 pub(crate) use replicarium_stage::scene::is_service as serves_only;
-use yew::prelude::*;
-
-use crate::labels;
 
 /// The first service of a cluster that runs services and stores no file.
 pub(crate) fn only(view: &View) -> Option<String> {
@@ -26,17 +22,4 @@ pub(crate) fn duties(server: ServerId, view: &View) -> impl Iterator<Item = (&st
 pub(crate) fn serving(view: &View) -> Vec<ServerId> {
     let instances = view.services.iter().flat_map(|service| &service.instances);
     instances.filter(|instance| instance.duty == Duty::Serves).map(|instance| instance.server).collect()
-}
-
-/// The line above the stage: the services, the calls that were served, and the longest gap between them.
-pub(crate) fn summary(view: &View, calls: &Operations) -> Html {
-    let name = match view.services.as_slice() {
-        [service] => format!("{}, {}", labels::fit(&service.name, 20), service.mode),
-        all => format!("{} services", all.len()),
-    };
-    let figures = match calls.ok + calls.refused + calls.unknown {
-        0 => "no call has ended yet".to_owned(),
-        ended => format!("{} of {ended} calls served, longest gap {}", calls.ok, Time::ZERO + calls.longest_gap),
-    };
-    html! { <p key="service" class="service-summary" data-testid="service"><b>{ name }</b>{ ": " }{ figures }</p> }
 }

@@ -1,6 +1,5 @@
 //! The views of a session that the page shows, each refreshed at its own rate while time runs.
 
-use replicarium_engine::check::Operations;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageView, Traffic, View};
 use replicarium_player::hint::{Hint, hint};
@@ -33,8 +32,6 @@ pub(crate) struct Snapshot {
     pub(crate) hint: Shared<Hint>,
     /// What the stage shows of the newest view.
     pub(crate) scene: Shared<Scene>,
-    /// The outcomes of the calls, if there are services.
-    pub(crate) calls: Option<Operations>,
     /// The present messages, if they are newer than the view's.
     messages: Option<(Time, Vec<MessageView>)>,
     /// How far the messages are drawn ahead of the session, which catches up in later frames.
@@ -50,7 +47,6 @@ impl Snapshot {
         let live = Shared::new(shown_view(session));
         Self {
             scene: Shared::new(Scene::of(session, &live, detail, None)),
-            calls: calls(session, &live),
             hint: Shared::new(hint(session, &live)),
             last_changed: live.clone(),
             for_panes: live.clone(),
@@ -137,7 +133,6 @@ impl Snapshot {
         self.ahead = Span::ZERO;
         if !same(&self.live, &self.last_changed) {
             self.last_changed = self.live.clone();
-            self.calls = calls(session, &self.live);
         }
         let scene = Scene::of(session, &self.live, self.scene.detail, Some(&self.scene));
         if scene != *self.scene {
@@ -153,10 +148,6 @@ fn shown_view(session: &Session) -> View {
         focus.apply(&mut view);
     }
     view
-}
-
-fn calls(session: &Session, view: &View) -> Option<Operations> {
-    (!view.services.is_empty()).then(|| session.metrics().calls)
 }
 
 /// Whether two views differ only in their time and their messages.

@@ -57,15 +57,9 @@ pub(crate) fn LabTable(Props { overview, frame, root, selected, locks, act }: &P
     };
     let handlers = Handlers { request, backup, follow: act.reform(Act::Follow), is_locked };
     let open = selected.map(|server| (*submenu).clone().unwrap_or(Target::Server(server)));
-    let close = go.clone();
-    let onclick = open.is_some().then_some(move |event: MouseEvent| {
-        if !event.target_unchecked_into::<web_sys::Element>().has_attribute("data-target") {
-            close.emit(None);
-        }
-    });
     names::shown(html! {
         <>
-            <div class="table-box" data-testid="table" {onclick}>{ table::draw(overview, root, &handlers) }</div>
+            <div class="table-box" data-testid="table">{ table::draw(overview, root, &handlers) }</div>
             if let Some(target) = open {
                 <Popover {target} frame={frame.clone()} zones={Vec::new()} bounds={None} {go} locks={locks.clone()} act={act.clone()} />
             }

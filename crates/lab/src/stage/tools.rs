@@ -5,11 +5,9 @@ use replicarium_engine::world::Command;
 use replicarium_player::table::backup::BackupTask;
 use replicarium_stage::layout::{Adjustments, BOXES_LIMIT};
 use replicarium_stage::scene::{Scene, Topology};
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::act::{Act, Dialog, Draft, ImportAct, PolicyAct};
-use crate::browser::files;
+use crate::act::{Act, Dialog, Draft, PolicyAct};
 use crate::course::locks::Locks;
 use crate::labels;
 use crate::names;
@@ -35,77 +33,44 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) struct Tools {
-    file: NodeRef,
-}
-
-impl Component for Tools {
-    type Message = ();
-    type Properties = Props;
-
-    fn create(_: &Context<Self>) -> Self {
-        Self { file: NodeRef::default() }
-    }
-
-    fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { can_heal, service, can_back_up, locks, protocol, topology, act } = ctx.props();
-        let write = locks.marks(&Act::Open(Dialog::Write(Draft::default())));
-        let send = |make: fn() -> Act| {
-            let act = act.clone();
-            Callback::from(move |_: MouseEvent| act.emit(make()))
-        };
-        let choose = {
-            let file = self.file.clone();
-            let act = act.clone();
-            let is_locked = write.is_some();
-            Callback::from(move |_: MouseEvent| {
-                if is_locked {
-                    // The action is rejected, which shows the reason for the lock.
-                    act.emit(Act::Open(Dialog::Write(Draft::default())));
-                } else if let Some(field) = file.cast::<HtmlInputElement>() {
-                    field.click();
-                }
-            })
-        };
-        let onchange = files::on_chosen(act, |list| Act::Import(ImportAct::Drop(list)));
-        names::shown(html! {
-            <div class="tools">
-                if let Some(service) = service {
-                    <button key="call" data-testid="call" aria-disabled={locks.mark(&Command::Call { service: service.clone() })} onclick={call(service, act)}>
-                        <kbd>{ "W" }</kbd>{ format!("Call {}", labels::fit(service, 16)) }</button>
-                } else {
-                    <button key="write" data-testid="write-open" aria-disabled={write} onclick={send(|| Act::Open(Dialog::Write(Draft::default())))}>
-                        <kbd>{ "W" }</kbd>{ "Write a file" }</button>
-                }
-                <button key="add" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
-                    <kbd>{ "A" }</kbd>{ "Add a server" }</button>
-                if *can_back_up {
-                    <button key="back-up" data-testid="back-up" onclick={send(|| Act::Backup(BackupTask::BackUp))}>{ "Back up" }</button>
-                }
-                <button key="partition" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the rest"
-                    onclick={send(|| Act::Open(Dialog::Partition))}><kbd>{ "P" }</kbd>{ "Partition" }</button>
-                <button key="heal" class={(!can_heal).then_some("idle")} data-testid="heal-all" aria-disabled={locks.mark(&Command::HealAll)}
-                    title={if *can_heal { "Restore every link" } else { "All links are healthy" }} onclick={send(|| Act::Apply(Command::HealAll))}>
-                    <kbd>{ "H" }</kbd>{ "Restore the links" }</button>
-                <button key="command" data-testid="command-open" aria-disabled={locks.marks(&Act::Open(Dialog::Command))} title="Type a command or change a setting"
-                    onclick={send(|| Act::Open(Dialog::Command))}><kbd>{ ":" }</kbd>{ "Command" }</button>
-                <button key="policy" data-testid="policy-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::Open))} title="Change the protocol and its settings"
-                    onclick={send(|| Act::Policy(PolicyAct::Open))}><kbd>{ "E" }</kbd>{ "Policy…" }</button>
-                <button key="chaos" data-testid="chaos-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::ToggleChaos))} title="Random faults and client workload"
-                    onclick={send(|| Act::Policy(PolicyAct::ToggleChaos))}><kbd>{ "C" }</kbd>{ "Chaos" }</button>
-                if service.is_none() {
-                    <button key="choose" class="choose" aria-disabled={write} onclick={choose} title="Store any file up to 4 MiB. You can also drop it anywhere on the page">
-                        { "Add a file" }</button>
-                }
-                <input key="file" class="hidden" type="file" multiple=true tabindex="-1" aria-label="Choose a file" data-testid="file-input"
-                    ref={self.file.clone()} {onchange} />
-                <details key="legend" class="legend">
-                    <summary>{ "Legend" }</summary>
-                    { legend::draw(*protocol, *topology) }
-                </details>
-            </div>
-        })
-    }
+#[component]
+pub(crate) fn Tools(Props { can_heal, service, can_back_up, locks, protocol, topology, act }: &Props) -> Html {
+    let write = locks.marks(&Act::Open(Dialog::Write(Draft::default())));
+    let send = |make: fn() -> Act| {
+        let act = act.clone();
+        Callback::from(move |_: MouseEvent| act.emit(make()))
+    };
+    names::shown(html! {
+        <div class="tools">
+            if let Some(service) = service {
+                <button key="call" data-testid="call" aria-disabled={locks.mark(&Command::Call { service: service.clone() })} onclick={call(service, act)}>
+                    <kbd>{ "W" }</kbd>{ format!("Call {}", labels::fit(service, 16)) }</button>
+            } else {
+                <button key="write" data-testid="write-open" aria-disabled={write} onclick={send(|| Act::Open(Dialog::Write(Draft::default())))}>
+                    <kbd>{ "W" }</kbd>{ "Write a file" }</button>
+            }
+            <button key="add" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
+                <kbd>{ "A" }</kbd>{ "Add a server" }</button>
+            if *can_back_up {
+                <button key="back-up" data-testid="back-up" onclick={send(|| Act::Backup(BackupTask::BackUp))}>{ "Back up" }</button>
+            }
+            <button key="partition" class="instrument" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the rest"
+                onclick={send(|| Act::Open(Dialog::Partition))}><kbd>{ "P" }</kbd>{ "Partition" }</button>
+            <button key="heal" class={(!can_heal).then_some("idle instrument")} data-testid="heal-all" aria-disabled={locks.mark(&Command::HealAll)}
+                title={if *can_heal { "Restore every link" } else { "All links are healthy" }} onclick={send(|| Act::Apply(Command::HealAll))}>
+                <kbd>{ "H" }</kbd>{ "Restore the links" }</button>
+            <button key="command" class="instrument" data-testid="command-open" aria-disabled={locks.marks(&Act::Open(Dialog::Command))} title="Type a command or change a setting"
+                onclick={send(|| Act::Open(Dialog::Command))}><kbd>{ ":" }</kbd>{ "Command" }</button>
+            <button key="policy" data-testid="policy-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::Open))} title="Change the protocol and its settings"
+                onclick={send(|| Act::Policy(PolicyAct::Open))}><kbd>{ "E" }</kbd>{ "Settings…" }</button>
+            <button key="chaos" class="instrument" data-testid="chaos-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::ToggleChaos))} title="Random faults and client workload"
+                onclick={send(|| Act::Policy(PolicyAct::ToggleChaos))}><kbd>{ "C" }</kbd>{ "Chaos" }</button>
+            <details key="legend" class="legend">
+                <summary>{ "Legend" }</summary>
+                { legend::draw(*protocol, *topology) }
+            </details>
+        </div>
+    })
 }
 
 /// The toggle between boxes and a heat map, or `None` if the layout offers no choice.

@@ -76,7 +76,7 @@ pub(crate) fn draw(track: &Shared<Track>, scale: Scale, begin: Time, end: Time) 
         html! {
             <div key={band.epoch.to_string()} {class} style={format!("left:{from:.2}%;width:{:.2}%", (edge - from).max(0.0))}>
                 if to - from > LABELLED_PERCENT {
-                    <span key="label">{ format!("{} {}", band.word, band.epoch) }</span>
+                    <span key="label" class="instrument">{ format!("{} {}", band.word, band.epoch) }</span>
                 }
             </div>
         }

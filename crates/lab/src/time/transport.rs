@@ -127,6 +127,7 @@ fn Controls(ControlsProps { playing, speed, stop, hidden_stop, searching, behind
         <>
             { back_and_play(*playing, act) }
             { step(*stop, *hidden_stop, *searching, act) }
+            <span key="speed-word" class="speed-word" aria-hidden="true">{ "Speed" }</span>
             { speeds(*speed, act) }
             <span key="behind" class="behind" data-testid="behind" data-behind={behind.to_string()} aria-hidden={(!behind).to_string()}
                 title="This computer can't keep up with the simulation, so the clock is running slower than the selected speed.">{ "behind" }</span>
@@ -185,7 +186,7 @@ fn step(stop: Stop, hidden_stop: Option<Stop>, searching: bool, act: &Callback<A
         <>
             <button key="step" class={classes!("icon", searching.then_some("searching"))} aria-label={label.clone()} title={format!("{label} (→)")}
                 data-testid="step" {onclick}>{ icon(path) }</button>
-            <select key="stop" class="stop" aria-label="Step target" title="Where the step button stops" data-testid="stop" {onchange}>
+            <select key="stop" class="stop instrument" aria-label="Step target" title="Where the step button stops" data-testid="stop" {onchange}>
                 { for Stop::ALL.into_iter().filter(|each| Some(*each) != hidden_stop || *each == stop).map(|each| html! {
                     <option key={word(each)} value={word(each)} selected={each == stop}>{ word(each) }</option>
                 }) }

@@ -244,7 +244,7 @@ impl Work {
                 board.files().find(|row| row.exists() && refuses_writes(&world, &world.ledger_row(row.file), 0));
             let caveat = match blocked {
                 Some(row) => format!("But {} takes no writes now, so that says little.", short_name(&row.name)),
-                None => "That is no proof.".to_owned(),
+                None => "Other failures could still lose data.".to_owned(),
             };
             let sentence = format!("{}{} {caveat}", what_was_tried(result), self.services_sentence());
             let can_kill_more = blocked.is_none() && verdict::next_level(result).is_some();

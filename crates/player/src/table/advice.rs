@@ -65,7 +65,7 @@ fn last_loss(session: &Session, board: &Board) -> Option<Rescue> {
 }
 
 /// Whether the cluster has had the time to do all that it does by itself.
-fn is_at_rest(session: &Session, view: &View) -> bool {
+pub(super) fn is_at_rest(session: &Session, view: &View) -> bool {
     let last_action = session.commands()[..session.given()].last().map_or(session.start(), |timed| timed.at);
     view.now >= last_action + AFTER_ACTION && view.operations.iter().all(|operation| operation.ended.is_some())
 }

@@ -11,9 +11,12 @@ use crate::parts::{NOT_LOADED, NotLoaded};
 const NOT_DRAWN: &str = "There is no picture to save, because the figure isn't displayed.";
 const NO_PNG: &str = "The browser can't create the PNG. A content security policy must allow img-src blob:.";
 
-#[derive(Clone, Copy)]
-pub(crate) enum Format {
+/// A file format for pictures.
+#[derive(Clone, Copy, Debug)]
+pub enum Format {
+    /// Pixels.
     Png,
+    /// Shapes and text.
     Svg,
 }
 
@@ -55,23 +58,37 @@ pub(super) fn download(name: &str, file: gloo::file::Blob) -> String {
     }
 }
 
-/// A button for each format. `done` gets the message to show.
-fn buttons(run: &SharedRun, done: &Callback<String>) -> Html {
-    let button = |format: Format| {
+/// Saves the run's picture in a format. `done` gets the message to show.
+fn saver(run: &SharedRun, done: Callback<String>) -> Callback<Format> {
+    let run = run.clone();
+    Callback::from(move |format: Format| {
+        let name = format!("{}.{}", run.slug(), format.extension());
         let run = run.clone();
         let done = done.clone();
-        let onclick = Callback::from(move |_| {
-            let name = format!("{}.{}", run.slug(), format.extension());
-            let run = run.clone();
-            let done = done.clone();
-            done.emit(format!("Preparing {name}…"));
-            wasm_bindgen_futures::spawn_local(async move {
-                done.emit(file(&run, format).await.map_or_else(str::to_owned, |file| download(&name, file.into())));
-            });
+        done.emit(format!("Preparing {name}…"));
+        wasm_bindgen_futures::spawn_local(async move {
+            done.emit(file(&run, format).await.map_or_else(str::to_owned, |file| download(&name, file.into())));
         });
+    })
+}
+
+fn buttons(save: &Callback<Format>) -> Html {
+    let button = |format: Format| {
+        let onclick = save.reform(move |_| format);
         html! { <button type="button" data-testid={format!("save-{}", format.extension())} {onclick}>{ format.label() }</button> }
     };
     Format::ALL.into_iter().map(button).collect()
+}
+
+/// The Share dialog's row for a picture.
+pub fn row(save: &Callback<Format>, status: &str) -> Html {
+    html! {
+        <div class="save-row" role="group" aria-labelledby="save-label">
+            <p id="save-label">{ "A picture of this moment" }</p>
+            { buttons(save) }
+            <span role="status">{ status }</span>
+        </div>
+    }
 }
 
 #[derive(PartialEq, Properties)]
@@ -89,13 +106,7 @@ pub(super) fn Save(Props { run, notify }: &Props) -> Html {
     let outcome = use_state(String::new);
     let Some(notify) = notify.clone() else {
         let status = (*outcome).clone();
-        return html! {
-            <div class="save-row" role="group" aria-labelledby="save-label">
-                <p id="save-label">{ "A picture of this moment, with its caption" }</p>
-                { buttons(run, &Callback::from(move |text| outcome.set(text))) }
-                <span role="status">{ status }</span>
-            </div>
-        };
+        return row(&saver(run, Callback::from(move |text| outcome.set(text))), &status);
     };
     let close = {
         let toggle = toggle.clone();
@@ -134,7 +145,7 @@ pub(super) fn Save(Props { run, notify }: &Props) -> Html {
         <div class="save" {onkeydown} {onfocusout}>
             <button type="button" data-testid="save" aria-expanded={is_shown.to_string()} ref={toggle}
                 onclick={move |_| is_open.set(!is_shown)}>{ "Save" }</button>
-            <div class="save-menu" hidden={!is_shown} {onmousedown}>{ buttons(run, &done) }</div>
+            <div class="save-menu" hidden={!is_shown} {onmousedown}>{ buttons(&saver(run, done)) }</div>
         </div>
     }
 }

@@ -154,7 +154,7 @@ fn read(line: &str, scenario: &Scenario, number: u64) -> Result<ParsedLine, Stri
             let changed = protocol::set(scenario, &key, &value).map_err(|error| {
                 let fitted = (key == protocol::KEY).then(|| fit::fit(scenario, &[(key, value)], &|_| true));
                 match fitted {
-                    Some(Ok(fitted)) => format!("Use the policy editor for this switch. {}", fitted.notes.join(" ")),
+                    Some(Ok(fitted)) => format!("Use Settings… for this switch. {}", fitted.notes.join(" ")),
                     Some(Err(_)) | None => format!("{error}."),
                 }
             })?;

@@ -164,12 +164,11 @@ impl Lab {
 
     fn map_page(&self, map: Html) -> Html {
         let act = &self.act;
-        let session = self.runs.session();
         let help = matches!(self.dialogs.current(), Some(Dialog::Help)).then(|| dialogs::help::draw(None, act));
         html! {
             <div class="page on-map">
                 <div key="header" class="top">
-                    <Header key="header" scenario={session.scenario().clone()} seed={session.seed()} theme={theme::shown()} in_course=true act={act.clone()} />
+                    { self.course.view_map_bar(act) }
                     { for self.course.view_unreadable(act) }
                 </div>
                 { map }
@@ -206,10 +205,12 @@ impl Lab {
             Dialog::Backup(question) => dialogs::backup::draw(question, &act),
             Dialog::Why => self.analyses.view_why(&act),
             Dialog::Search(searched) => dialogs::search::draw(searched, &act),
-            Dialog::Share { page, host, run, .. } => dialogs::share::draw(*page, *host, run, &act),
+            Dialog::Share { page, host, run, .. } => {
+                dialogs::share::draw(*page, *host, run, export::buttons::draw(*host, &act), &act)
+            }
             Dialog::ScenarioFile(candidate) => dialogs::scenario_file::draw(candidate, &act),
-            Dialog::Export => export::dialog::draw(self.current_view(), &act),
-            Dialog::Runs(list) => saved_runs::dialog::draw(list, &act),
+            Dialog::ShareComparison(address) => dialogs::share::comparison(address, &act),
+            Dialog::Runs(list) => dialogs::open::draw(saved_runs::list::draw(list, &act), &act),
             Dialog::Preview(file) => html! { <Preview key="preview" file_preview={file.clone()} {act} /> },
             Dialog::Command => {
                 let given = session.commands().len() as u64;

@@ -149,7 +149,6 @@ impl Lab {
     fn export(&mut self, act: ExportAct, out: &mut Effects) -> bool {
         let source = ExportSource {
             session: self.runs.session(),
-            is_exercise: self.runs.is_attempt(),
             view: self.comparison.current().is_none().then(|| self.current_view()),
             draw_cluster: &|| self.cluster.picture(self.monitor.snapshot()),
         };

@@ -36,6 +36,8 @@ pub(crate) struct ClusterView {
     table: Option<Shared<Overview>>,
     /// The newest view when the table was made.
     table_source: Option<Shared<world::View>>,
+    /// The number of incidents when it was made; none if the run has changed since.
+    table_incidents: Option<usize>,
     table_root: NodeRef,
     undo: UndoState,
 }
@@ -59,6 +61,10 @@ impl ClusterView {
 
     pub(crate) fn set_undoes_kill(&mut self, undoes_kill: bool) {
         self.undo.undoes_kill = undoes_kill;
+    }
+
+    pub(crate) fn forget_marks(&mut self) {
+        self.table_incidents = None;
     }
 
     pub(crate) fn forget_rescue(&mut self) {
@@ -141,8 +147,14 @@ impl ClusterView {
             return false;
         }
         self.table_source = Some(snapshot.live.clone());
-        let overview =
-            if is_exercise { Overview::of_exercise(session) } else { Overview::with_undo(session, &self.undo) };
+        let incidents = session.events().incidents().len();
+        let has_only_time_passed = self.table_incidents.replace(incidents) == Some(incidents);
+        let overview = if is_exercise {
+            Overview::of_exercise(session)
+        } else {
+            let earlier = self.table.as_deref().filter(|_| has_only_time_passed);
+            Overview::with_undo(session, &self.undo).with_marks(session, earlier)
+        };
         let has_changed = self.table.as_deref() != Some(&overview);
         if has_changed {
             self.table = Some(Shared::new(overview));

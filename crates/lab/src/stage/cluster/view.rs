@@ -75,10 +75,7 @@ fn update_steps(session: &Session, snapshot: &Snapshot, can_follow: bool, act: &
     let is_shown = has_update && (has_own_groups || !labels::is_sharded(view)) && !serves_only(view);
     // Without a file, the steps would be those of the empty main group.
     let ripple = view.ripple().filter(|ripple| is_shown && (ripple.file.is_some() || !has_own_groups));
-    let Some(ripple) = ripple else {
-        let summary = snapshot.calls.as_ref().map(|calls| service::summary(view, calls));
-        return summary.unwrap_or_else(|| html! { <span key="no-ripple" class="grow"></span> });
-    };
+    let Some(ripple) = ripple else { return html! { <span key="no-ripple" class="grow"></span> } };
     let roles = view.policy.description().roles().unwrap_or(Roles::PRIMARY);
     html! { <Steps key="ripple" ripple={followed(ripple, view, session, can_follow)} {can_follow} {roles} act={act.clone()} /> }
 }

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 pub use self::props::{Host, OwnDemo, Page, Props, RunSnapshot};
 pub use self::storage::edited_steps;
+use super::copy_field::Field;
 
 /// The content of a dialog.
 pub fn draw(props: Props) -> Html {
@@ -17,7 +18,12 @@ pub fn draw(props: Props) -> Html {
     let content = match props.page {
         _ if props.host == Host::Exercise => links::of_run(&props, Html::default()),
         Page::Caption | Page::Steps => html! { <editor::Editor {key} ..props /> },
-        Page::Preview | Page::Share | Page::File => html! { <output::Output {key} ..props /> },
+        Page::Preview | Page::Share => html! { <output::Output {key} ..props /> },
     };
     html! { <div class="sharing">{ content }</div> }
+}
+
+/// The content of the Share dialog for two runs side by side.
+pub fn comparison(address: String) -> Html {
+    html! { <div class="sharing"><Field id="link" label="A link to this comparison" text={address} /></div> }
 }

@@ -110,7 +110,6 @@ impl Component for Output {
                     <div class="share-row demo-footer">{ self.table_switch(ctx) }{ Page::Steps.button(&props.open) }{ Page::Share.button(&props.open) }</div>
                 </>
             },
-            Page::File => html! { <>{ self.step_warnings() }{ self.file(ctx) }</> },
             _ => html! {
                 <>
                     { self.step_warnings() }

@@ -18,8 +18,6 @@ pub enum Page {
     Preview,
     /// The link, the HTML and the scenario file.
     Share,
-    /// The scenario file alone.
-    File,
 }
 
 impl Page {
@@ -31,7 +29,6 @@ impl Page {
             Self::Steps => "Edit the steps",
             Self::Preview => "Preview",
             Self::Share => "Share",
-            Self::File => "Export the scenario",
         }
     }
 
@@ -42,7 +39,6 @@ impl Page {
             Self::Steps => "demo-edit",
             Self::Preview => "demo-preview",
             Self::Share => "demo-share",
-            Self::File => "demo-file",
         };
         html! { <button type="button" data-testid={id} onclick={open.reform(move |_| self)}>{ self.title() }</button> }
     }

@@ -19,7 +19,10 @@ use crate::time::speed::REAL_TIME;
 
 impl Lab {
     pub(super) fn with_scenario(slug: &str) -> Self {
-        let session = Session::new(Scenario::by_slug(slug).unwrap(), 61);
+        Self::with_session(Session::new(Scenario::by_slug(slug).unwrap(), 61))
+    }
+
+    pub(super) fn with_session(session: Session) -> Self {
         let runs = Rc::new(RefCell::new(Some(Branches::new(session, "original"))));
         let initial = InitialRuns { id: "test".to_owned(), runs, notice: None, is_restored: false, unreadable: None };
         Self::new(initial, Callback::noop())

@@ -2,5 +2,6 @@
 
 mod course;
 mod driver;
+mod new_cluster;
 mod runs;
 mod table;

@@ -16,10 +16,10 @@ fn the_lab_opens_on_the_table_unless_the_topology_is_the_subject() {
         ("chain", View::Stage),
         ("three-copies", View::Table),
         ("split-brain", View::Stage),
-        ("gitlab-2017", View::Table),
+        ("gitlab-2017", View::Stage),
         ("raft-election", View::Stage),
         ("ack-none", View::Table),
-        ("active-standby", View::Stage),
+        ("active-standby", View::Table),
     ] {
         lab.send(Act::Restart(RestartAct::BuiltIn(slug.to_owned())));
         assert_eq!(lab.current_view(), view, "{slug}");

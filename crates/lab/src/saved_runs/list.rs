@@ -1,10 +1,9 @@
-//! The dialog that lists the runs saved in this browser.
+//! The list of the runs saved in this browser.
 
 use yew::prelude::*;
 
 use crate::act::{Act, SavedRunList, SavedRunsAct};
 use crate::browser::saved_runs::Entry;
-use crate::dialogs::modal::Modal;
 
 pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
     let body = match kept {
@@ -22,19 +21,14 @@ pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
         },
     };
     html! {
-        <Modal key="runs" title="Your runs" act={act.clone()}>
-            <p key="what" class="note">{ "Your runs and their branches are saved in this browser and never uploaded. After a reload, you continue where you left off. Each cluster of your own has its own entry. Any other entry is named after its latest scenario, and has the earlier ones as branches." }</p>
+        <>
             { body }
-            <div key="actions" class="modal-actions">
-                <button data-testid="fresh-run" onclick={emit(act, || Act::SavedRuns(SavedRunsAct::Fresh))}>{ "Start a new run" }</button>
+            <div key="actions" class="share-row">
+                <p class="note">{ "They are saved in this browser, and never uploaded. Each cluster of your own has an entry. Examples are branches of one entry, until you start a new run." }</p>
+                <button data-testid="fresh-run" onclick={act.reform(|_| Act::SavedRuns(SavedRunsAct::Fresh))}>{ "Start a new run" }</button>
             </div>
-        </Modal>
+        </>
     }
-}
-
-fn emit(act: &Callback<Act>, make: fn() -> Act) -> Callback<MouseEvent> {
-    let act = act.clone();
-    Callback::from(move |_: MouseEvent| act.emit(make()))
 }
 
 fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {

@@ -1,0 +1,63 @@
+//! A cluster of the user's own design, used like the front page's.
+
+use std::sync::Arc;
+
+use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_engine::world::{Command, CopyCount};
+use replicarium_player::table::backup::BackupTask;
+use replicarium_session::Session;
+
+use crate::act::{Act, PlaybackAct};
+use crate::design::{self, Design, Software};
+use crate::playground::lab::Lab;
+use crate::time::speed::DEFAULT_SPEED;
+
+fn with_a_file(keyword: &str) -> Lab {
+    let design = Design { software: Software::from_keyword(keyword).unwrap(), servers: 3, zones: 3 };
+    let mut lab = Lab::with_session(Session::new(&Arc::new(design.scenario("Ann's \"shop\"").unwrap()), 61));
+    lab.send(Act::Store("a.txt".to_owned(), Content::new(b"Hello")));
+    lab.play_for(2_000);
+    lab
+}
+
+fn row(lab: &Lab) -> LedgerRow {
+    lab.runs.session().view().ledger.rows.remove(0)
+}
+
+#[test]
+fn its_saved_entry_has_its_name() {
+    assert!(design::entry_title(with_a_file("raft").runs.session()).starts_with("Ann's \"shop\": Raft"));
+}
+
+#[test]
+fn the_copies_of_a_file_change_without_a_rerun() {
+    for keyword in ["primary-replica", "chain", "raft"] {
+        let mut lab = with_a_file(keyword);
+        for count in [2, 3] {
+            let copies = CopyCount::Exactly(count);
+            lab.send(Act::Apply(Command::SetCopies { file: "a.txt".to_owned(), copies, server: None }));
+            lab.play_for(2_000);
+            assert_eq!(row(&lab).copies.len(), usize::from(count), "{keyword}");
+        }
+    }
+}
+
+#[test]
+fn a_restore_does_not_wait_in_slow_motion() {
+    let mut lab = with_a_file("primary-replica");
+    lab.send(Act::Backup(BackupTask::BackUp));
+    lab.play_for(1_000);
+    (1..=3).for_each(|server| lab.kill(server));
+    lab.play_for(1_000);
+    lab.send(Act::Apply(Command::Restart { server: ServerId(1) }));
+    lab.send(Act::Backup(BackupTask::Restore(None)));
+    lab.press(PlaybackAct::SetSpeed(DEFAULT_SPEED));
+    lab.press(PlaybackAct::Pause);
+    lab.press(PlaybackAct::Play);
+    for at_ms in (0..20_000).step_by(20) {
+        lab.send(Act::Frame(f64::from(at_ms)));
+    }
+    assert!(!lab.runs.session().world().is_restoring());
+    assert_ne!(row(&lab).verdict, Verdict::LostAcknowledged);
+}

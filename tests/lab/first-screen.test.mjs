@@ -1,0 +1,44 @@
+// What the lab shows before anyone asks for more, and its menus.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { DESKTOP, PHONE, withDefaultView, withLab } from "../site/lab.mjs";
+import { pause } from "./actions.mjs";
+
+/** A term that opens its definition is a part of the text. */
+function controlsAroundTable() {
+  const all = [...document.querySelectorAll("button, a[href], select, input, summary")];
+  return all.filter((one) => one.checkVisibility() && one.offsetWidth > 2 && !one.closest(".table-box, .term-word")).map((one) => one.dataset.testid);
+}
+
+test("the lab opens with few controls, and Show details brings the instruments", () => withLab(withDefaultView(DESKTOP), "?lab", async (lab) => {
+  await lab.find("table");
+  const controls = await lab.measure(controlsAroundTable);
+  assert.ok(controls.length <= 25, controls.join(", "));
+  assert.doesNotMatch(await lab.textAt("body"), /\b(seed|epoch|event|stage|space-time|history|partition|command|policy|chaos)\b/i);
+  await lab.click("details-toggle");
+  const more = await lab.measure(controlsAroundTable);
+  assert.deepEqual(["view-stage", "view-spacetime", "partition-open", "command-open", "chaos-open", "stop"].filter((id) => !more.includes(id)), []);
+}));
+
+test("on a phone, every row of the table is in sight", () => withLab(withDefaultView(PHONE), "?lab", async (lab) => {
+  await lab.find("table");
+  const top = (selector) => document.querySelector(selector).getBoundingClientRect().top;
+  const lastRowEnds = await lab.measure(() => document.querySelector(".board-rows").getBoundingClientRect().bottom);
+  assert.ok(lastRowEnds <= (await lab.measure(top, ".page > footer")));
+  await lab.click("try-1");
+}));
+
+test("a server's menu closes with a click elsewhere, and Escape closes the settings after a change", () => withLab(DESKTOP, "?lab", async (lab) => {
+  await pause(lab);
+  await lab.click("server-S1");
+  await lab.find("popover");
+  await lab.click("tab-client");
+  await lab.expectNone("[data-testid=popover]");
+  await lab.click("policy-open");
+  await lab.clickAt("[data-testid=set-protocol-acks] [role=radio][aria-checked=false]");
+  await lab.click("policy-now");
+  await lab.press("Escape");
+  await lab.expectNone(".drawer");
+}));
