@@ -65,7 +65,7 @@ test("an attempt that is submitted in the lab is shown the run that fails it", (
   await lab.find("aside");
   await lab.expectText("caption", "With S1 destroyed, the cluster loses draft.txt");
   assert.doesNotMatch(await lab.text("caption"), /draft\.txt.*draft\.txt/s, "the loss is reported twice");
-  await lab.expectText("grade", "In a rerun with draft.txt on every server");
+  await lab.expectText("grade", "This was a rerun with draft.txt on every server");
   await lab.click("open-lab");
   assert.doesNotMatch(await lab.text("ledger-row-draft.txt"), /lost/, "the student's own run has changed");
 }));

@@ -53,6 +53,7 @@ test("a write is lost on a phone by stopping at its ack", () => withLab(PHONE, e
   await lab.click("hand-in");
   await lab.expect("grade", "data-passed", "true");
   await lab.expectText("conclusion", "lost");
+  await lab.expectText("grade", "“Meet at 9” was lost.");
   await lab.assertAccessible();
   await lab.assertFitsWidth();
 }));
@@ -85,9 +86,17 @@ test("a failed design is shown its run in steps and is fixed", () => withLab(DES
 
   await resolveConflictsBy("last writer wins");
   await lab.click("hand-in");
-  await lab.expectText("grade", "Solved earlier. This try: 3 of 4");
+  await lab.expectText("grade", "Solved earlier. This try: 4 of 6");
   await lab.page.reload();
   await lab.expectText("grade", "Solved earlier");
+}));
+
+test("a criterion whose points are withheld has no tick, and the map names the lesson", () => withLab(DESKTOP, exercise("keep-the-website-up"), async (lab) => {
+  await lab.click("hand-in");
+  await lab.expectText("grade", "– The design has no more servers");
+  assert.doesNotMatch(await lab.text("grade"), /✓/);
+  await lab.click("course-map");
+  await lab.expectText("challenge-keep-the-website-up", "Needs lesson 17: Sharing the load");
 }));
 
 test("an attempt moves to the lab and comes back with its result", () => withLab(DESKTOP, exercise("two-disks-too-many"), async (lab) => {

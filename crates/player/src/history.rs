@@ -50,16 +50,8 @@ impl HistoryPanel {
         }
         let mut whole = session.clone();
         whole.seek(whole.end());
-        let mut recorder = HistoryRecorder::default();
-        recorder.read(&whole, usize::MAX);
         let end = whole.view();
-        recorder.set_labels(short_texts(&whole, &end).unwrap_or_default());
-        let names = session.names();
-        let name = |node: NodeId| match node {
-            NodeId::Client(client) => client_name(client, view, &names),
-            _ => names.label(node),
-        };
-        let JudgedHistory { history, report, .. } = JudgedHistory::new(recorder.finish(&whole, &name));
+        let JudgedHistory { history, report, .. } = labelled_history(&whole, &end);
         let key = report.worst_key();
         let failing = key.filter(|key| key.holds(Level::Linearizable) == Answer::No);
         let picture = key.map(|key| {
@@ -77,15 +69,36 @@ impl HistoryPanel {
     }
 }
 
-/// The texts of all writes, if they are short and different enough to stand for their versions.
+/// The history of a run so far, with the clients' names and the writes' texts as the stage shows them.
+#[must_use]
+pub fn labelled_history(session: &Session, view: &View) -> JudgedHistory {
+    let mut recorder = HistoryRecorder::default();
+    recorder.read(session, usize::MAX);
+    recorder.set_labels(short_texts(session, view).unwrap_or_default());
+    let names = session.names();
+    let name = |node: NodeId| match node {
+        NodeId::Client(client) => client_name(client, view, &names),
+        _ => names.label(node),
+    };
+    JudgedHistory::new(recorder.finish(session, &name))
+}
+
+/// The texts of all writes, if they are short and different enough to stand for their versions. Texts that differ only in
+/// their last word, such as "Meet at 7" and "Meet at 8", are shortened to that word.
 fn short_texts(session: &Session, view: &View) -> Option<Vec<(OperationId, String)>> {
+    let writes = view.operations.iter().filter(|operation| operation.kind == OperationKind::Write);
+    let whole: Vec<(OperationId, String)> =
+        writes.map(|write| Some((write.id, short_text(session.written_by(write.id)?)?))).collect::<Option<_>>()?;
+    let first = &whole.first()?.1;
+    let start = &first[..first.rfind(' ').map_or(0, |space| space + 1)];
+    let shared = if whole.iter().all(|(_, text)| text.starts_with(start)) { start.len() } else { 0 };
     let mut texts: Vec<(OperationId, String)> = Vec::new();
-    for write in view.operations.iter().filter(|operation| operation.kind == OperationKind::Write) {
-        let text = short_text(session.written_by(write.id)?)?;
-        if text.chars().count() > TEXT_CHARACTERS || texts.iter().any(|(_, other)| *other == text) {
+    for (write, text) in &whole {
+        let text = &text[shared..];
+        if text.chars().count() > TEXT_CHARACTERS || texts.iter().any(|(_, other)| other == text) {
             return None;
         }
-        texts.push((write.id, text));
+        texts.push((*write, text.to_owned()));
     }
     Some(texts)
 }

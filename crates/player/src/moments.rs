@@ -52,3 +52,9 @@ pub fn moments(session: &Session, until: Time) -> Vec<Moment> {
     }
     moments
 }
+
+/// A text about a run in the words of its captions: writes are named by their texts, and clients as on the stage.
+#[must_use]
+pub fn in_caption_words(text: &str, session: &Session) -> String {
+    Narrator::new(session).text_with_texts(&in_plain_words(text, &session.view()), session)
+}

@@ -1,13 +1,13 @@
 //! Shows the grade of an attempt.
 
 use replicarium_course::progress::Score;
-use replicarium_course::{Entry, Grade};
+use replicarium_course::{CriterionGrade, Entry, Grade, Kind};
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::course::CourseAct;
+use crate::course::finding::Finding;
 use crate::course::opened::Opened;
-use crate::course::rounding::rounded;
 use crate::course::{address, assignment, hand_in, next_exercise_label};
 use crate::markdown::{markdown, plain};
 
@@ -63,21 +63,8 @@ pub(crate) fn draw(
             }
             <ul key="criteria">
                 if grade.refusal.is_none() {
-                    { for grade.criteria.iter().map(|one| html! {
-                        <li key={one.id.clone()} class={if one.passed { "met" } else { "unmet" }}>
-                            <b key="title">{ if one.passed { "✓ " } else { "✕ " } }{ plain(&one.title) }</b>
-                            if grade.passed || opened.counting.needed.is_none() {
-                                <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
-                            }
-                            if !one.found.is_empty() { <p key="found">{ plain(&rounded(&one.found)) }</p> }
-                            if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) {
-                                <p key="feedback" class="quiet-note">{ plain(&one.feedback) }</p>
-                            }
-                            if opened.counterexamples.contains_key(&one.id) {
-                                { counterexample(&one.id, &one.title, review) }
-                            }
-                        </li>
-                    }) }
+                    // The verdict on each question is already shown with its answer.
+                    { for grade.criteria.iter().filter(|one| !opened.verdicts.contains_key(&one.id)).map(|one| criterion(one, grade, opened, review)) }
                 }
             </ul>
             { for notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="quiet-note">{ note }</p> }) }
@@ -96,6 +83,38 @@ pub(crate) fn draw(
             </div>
             }
         </section>
+    }
+}
+
+/// A criterion's result: one reason if it calls for one, and everything else behind it.
+fn criterion(one: &CriterionGrade, grade: &Grade, opened: &Opened, review: &Callback<String>) -> Html {
+    let is_withheld = one.passed && one.score < one.maximum && opened.counting.needed.is_none();
+    let Finding { reason, details } = Finding::of(&one.found);
+    let (class, mark, reason, details) = match one.passed {
+        true if is_withheld => ("met withheld", "– ", one.feedback.clone(), [reason, details]),
+        true if opened.exercise.kind == Kind::Build => ("met", "✓ ", String::new(), [reason, details]),
+        true => ("met", "✓ ", reason, [details, one.feedback.clone()]),
+        false if reason.is_empty() => ("unmet", "✕ ", one.feedback.clone(), Default::default()),
+        false => ("unmet", "✕ ", reason, [details, one.feedback.clone()]),
+    };
+    let details = details.join(" ");
+    html! {
+        <li key={one.id.clone()} {class}>
+            <b key="title">{ mark }{ plain(&one.title) }</b>
+            if grade.passed || opened.counting.needed.is_none() {
+                <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
+            }
+            if !reason.is_empty() { <p key="found">{ plain(&reason) }</p> }
+            if opened.counterexamples.contains_key(&one.id) {
+                { counterexample(&one.id, &one.title, review) }
+            }
+            if !details.trim().is_empty() {
+                <details key="details">
+                    <summary aria-description={one.title.clone()}>{ "Details" }</summary>
+                    <p class="quiet-note">{ plain(details.trim()) }</p>
+                </details>
+            }
+        </li>
     }
 }
 

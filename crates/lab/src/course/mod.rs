@@ -7,6 +7,7 @@ pub(crate) mod assignment;
 pub(crate) mod card;
 mod challenge;
 mod counting;
+mod finding;
 pub(crate) mod graded;
 pub(crate) mod hand_in;
 mod lesson;

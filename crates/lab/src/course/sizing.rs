@@ -43,8 +43,13 @@ fn count(key: String, label: String, help: &str, now: usize) -> Setting {
 fn mode(key: String, label: String, options: &[ServiceOption]) -> Setting {
     let is_chosen =
         |word: &&str| ProtocolKind::service(word).is_some_and(|kind| options.contains(&ServiceOption::Mode(kind)));
-    let choice =
-        |word: &str| Some(Choice { value: word.to_owned(), label: ProtocolKind::service(word)?.title().to_owned() });
+    let choice = |word: &str| {
+        let shares_load = ServiceOption::Mode(ProtocolKind::service(word)?) == ServiceOption::active_active();
+        Some(Choice {
+            value: word.to_owned(),
+            label: if shares_load { "Share the load" } else { "Stand by" }.to_owned(),
+        })
+    };
     Setting {
         key,
         label,

@@ -8,7 +8,7 @@ use replicarium_course::{
     Attempt, Exercise, Fact, Grading, Lint, Linting, Right, Running, Secret, Submission, Trial, kept, near,
 };
 use replicarium_scenario::{Scenario, TimedCommand};
-use replicarium_session::analysis::{Audit, AuditSettings};
+use replicarium_session::analysis::Audit;
 
 /// The results of running a draft.
 #[derive(Clone, Debug, Default)]
@@ -43,7 +43,7 @@ pub(super) struct Work {
 
 enum Job {
     Run(Box<Runs>),
-    Audit { running: Option<Box<Running>>, audit: Option<Box<Audit>> },
+    Audit { exercise: Box<Exercise>, running: Option<Box<Running>>, audit: Option<Box<Audit>> },
     Lint(Option<Box<Linting>>),
     Near { exercise: Box<Exercise>, tries: Vec<Trial>, grading: Option<Box<Grading>>, found: Vec<Tried> },
 }
@@ -81,7 +81,11 @@ impl Work {
 
     /// Tries every single fault at the end of the run.
     pub(super) fn audit(exercise: &Exercise) -> Self {
-        Self::new(Job::Audit { running: Some(Box::new(with_solution(exercise))), audit: None })
+        Self::new(Job::Audit {
+            exercise: Box::new(exercise.clone()),
+            running: Some(Box::new(with_solution(exercise))),
+            audit: None,
+        })
     }
 
     pub(super) fn lint(exercise: Exercise, is_known: &dyn Fn(&str) -> bool) -> Self {
@@ -115,12 +119,11 @@ impl Work {
     pub(super) fn step(&mut self) -> Option<Found> {
         match &mut self.job {
             Job::Run(runs) => runs.step().map(Found::Known),
-            Job::Audit { running, audit } => {
+            Job::Audit { exercise, running, audit } => {
                 if let Some(one) = running {
                     if !one.step() {
                         let attempt = running.take()?.finish();
-                        let settings = AuditSettings { pairs: false, ..AuditSettings::default() };
-                        *audit = Some(Box::new(Audit::idle_only(&attempt.session, settings)));
+                        *audit = Some(Box::new(exercise.begin_audit(&attempt.session)));
                     }
                     return None;
                 }

@@ -3,8 +3,10 @@
 use replicarium_engine::client::Refusal;
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::replication::Version;
-use replicarium_engine::world::{OperationKind, View};
+use replicarium_engine::sim::OperationId;
+use replicarium_engine::world::{OperationKind, OutcomeView, View};
 use replicarium_session::Session;
+use replicarium_stage::scene::short_text;
 
 use super::beat::Request;
 use super::words::{client_subject, short_name, with_client_names};
@@ -17,12 +19,32 @@ pub(super) struct Versions {
     pub(super) acknowledged: Option<Version>,
 }
 
-pub(super) fn read(caption: &mut Caption, subject: (&str, &str), request: Request, versions: Versions, corrupt: bool) {
+/// The text that a read returned, if it is short enough to quote.
+fn received(read: OperationId, view: &View) -> Option<String> {
+    match &view.operations.iter().find(|operation| operation.id == read)?.outcome {
+        OutcomeView::Ok { content, .. } => short_text(content.as_ref()?),
+        _ => None,
+    }
+}
+
+pub(super) fn read(
+    caption: &mut Caption,
+    view: &View,
+    subject: (&str, &str),
+    request: Request,
+    versions: Versions,
+    corrupt: bool,
+) {
     let (client, file) = subject;
     let read = request.operation;
     let Versions { found, acknowledged } = versions;
     let version = caption.claim(Claim::Found { read, version: found });
     caption.say(&match found {
+        // The version would be named by the text that was written, which is not what arrived.
+        Some(_) if corrupt => match received(read, view) {
+            Some(text) => format!("{client} reads “{text}”."),
+            None => format!("{client} reads {file}."),
+        },
         Some(_) => format!("{client} reads {file} {version}."),
         None => format!("{client} finds no {file}."),
     });

@@ -77,7 +77,7 @@ fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session
             EventKind::OperationFound { operation, version, corrupt, .. } if operation == own.id => {
                 let missed = session.missed_by(operation);
                 let versions = answers::Versions { found: version, acknowledged: missed };
-                answers::read(caption, (&client, &file), request, versions, corrupt);
+                answers::read(caption, view, (&client, &file), request, versions, corrupt);
             }
             EventKind::OperationServed { operation, .. } if operation == own.id => {
                 caption.say("The call was answered.");

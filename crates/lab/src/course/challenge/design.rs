@@ -42,12 +42,30 @@ pub(super) fn settings(exercise: &Exercise, scenario: &Scenario) -> Vec<Setting>
 
 impl Design {
     pub(super) fn new(exercise: &Exercise, scenario: &Arc<Scenario>) -> Self {
-        Self {
+        let mut design = Self {
             scenario: Arc::clone(scenario),
             settings: settings(exercise, scenario),
             pending: Vec::new(),
             conflict: None,
             zones: exercise.zones(),
+        };
+        design.omit_refused_protocols(exercise);
+        design
+    }
+
+    /// Unlike another refused value, a refused protocol doesn't become valid through a further change.
+    fn omit_refused_protocols(&mut self, exercise: &Exercise) {
+        let Some(place) = self.settings.iter().position(|setting| setting.key == protocol::KEY) else { return };
+        let mut choices = self.settings[place].choices.clone();
+        choices.retain(|choice| {
+            self.pending = vec![(protocol::KEY.to_owned(), choice.value.clone())];
+            self.with_pending(exercise).is_ok()
+        });
+        self.pending.clear();
+        if choices.len() > 1 {
+            self.settings[place].choices = choices;
+        } else {
+            self.settings.remove(place);
         }
     }
 

@@ -6,6 +6,7 @@ use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{Command, CopyCount, Direction, Placement, ReadFrom, ServerStatus, View};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::command_label;
+use replicarium_stage::words::client_name;
 
 use super::playback::Playback;
 use crate::{faults, labels};
@@ -201,7 +202,10 @@ impl Moves<'_> {
     }
 
     pub(super) fn targets(&self, verb: Verb, picked: &[NodeId]) -> Targets {
-        let name = |node: NodeId| labels::node_name(node, self.view());
+        let name = |node: NodeId| match node {
+            NodeId::Client(client) => client_name(client, self.view(), &self.playback.session().names()),
+            _ => labels::node_name(node, self.view()),
+        };
         let label = |node: NodeId| capitalised(name(node).trim_start_matches("the "));
         let pick = |node: NodeId| (label(node), Choice::Pick(node));
         let (prompt, choices) = match (verb.name, picked) {
@@ -236,13 +240,17 @@ impl Moves<'_> {
         servers.chain(clients).chain(coordinators.iter().map(|node| NodeId::Coordinator(node.id)))
     }
 
-    /// The scenario's own files, or else those that it has written so far.
+    /// The scenario's own files, or else those that it has written so far. A workload's files are offered only if there
+    /// are no others.
     fn files(&self) -> Vec<(String, Placement)> {
         let own = &self.playback.session().scenario().files;
         if own.is_empty() {
             return self.view().ledger.rows.iter().map(|row| (row.name.clone(), Placement::EveryServer)).collect();
         }
-        own.iter().map(|(name, _, placement)| (name.clone(), *placement)).collect()
+        let files = own.iter().map(|(name, _, placement)| (name.clone(), *placement));
+        let (of_workload, others): (Vec<_>, Vec<_>) =
+            files.partition(|(name, _)| self.playback.workload_files.contains(name));
+        if others.is_empty() { of_workload } else { others }
     }
 
     /// The commands of a verb. A partition has too many, and gets one for each node.

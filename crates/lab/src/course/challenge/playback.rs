@@ -36,18 +36,21 @@ pub(super) struct Playback {
     moment: Option<Moment>,
     /// The time at which the last wait for the cluster to settle ended.
     settled: Option<Time>,
+    /// The files of the scenario's workloads. Finding them parses its text.
+    pub(super) workload_files: Vec<String>,
 }
 
 impl Playback {
     pub(super) fn new(exercise: &Exercise, session: Session) -> Self {
         let details = exercise.lesson_plan().map(|plan| plan.details).unwrap_or_default();
+        let workload_files = session.scenario().workload_files();
         let run = Run::without(session, Hidden { captions: true, ..Hidden::default() })
             .with_history(details.shows_history)
             .with_table(details.shows_table)
             .with_table_details(table_details(details))
             .without_anomalies(!exercise.questions.is_empty())
             .with_detail(detail(exercise));
-        Self { run, moment: None, settled: None }
+        Self { run, moment: None, settled: None, workload_files }
     }
 
     pub(super) fn session(&self) -> &Session {

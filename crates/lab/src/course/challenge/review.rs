@@ -3,7 +3,7 @@
 use replicarium_course::{Counterexample, Criterion, Exercise, Grade, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Event, EventKind};
-use replicarium_player::moments::moments;
+use replicarium_player::moments::{in_caption_words, moments};
 use replicarium_player::walkthrough::{Step, Walkthrough, steps_of};
 use replicarium_session::Session;
 
@@ -52,7 +52,7 @@ impl Review {
         let session = exercise.graded_run(submission, criterion).ok()?;
         let (at, conclusion) = criterion.deciding_moment(&session)?;
         let steps = narrated(&session, Span::ZERO, at);
-        Self::new(exercise, session, criterion, true, shown_conclusion(conclusion, found), steps)
+        Self::new(exercise, session, criterion, true, &shown_conclusion(conclusion, found), steps)
     }
 
     /// The run that misses a criterion. `found` is what the grade says about it.
@@ -78,7 +78,7 @@ impl Review {
             let end = session.now().since(session.start());
             (found.to_owned(), narrated(&session, run.from, end))
         };
-        let review = Self::new(exercise, session, criterion, false, conclusion, steps)?;
+        let review = Self::new(exercise, session, criterion, false, &conclusion, steps)?;
         Some(Self { is_audit: is_audited && !is_found, ..review })
     }
 
@@ -87,9 +87,10 @@ impl Review {
         session: Session,
         of: &Criterion,
         is_met: bool,
-        conclusion: String,
+        conclusion: &str,
         steps: Vec<Step>,
     ) -> Option<Self> {
+        let conclusion = in_caption_words(conclusion, &session);
         let mut playback = Playback::new(exercise, session);
         let story = Walkthrough::at_end(&mut playback.run, steps)?;
         let rerun = of.changed_settings_in(&exercise.scenario);

@@ -1,8 +1,9 @@
 //! The challenges are solved with nothing but the simple view's controls.
 
-use replicarium_course::{BUILT_IN, Exercise, Grade, Grading, Kind, Secret, Submission};
+use replicarium_course::{Attempt, BUILT_IN, EARLIER_REVISIONS, Exercise, Grade, Grading, Kind, Secret, Submission};
 use replicarium_engine::sim::NodeId;
 use replicarium_engine::world::{Role, ServerStatus, ServerView};
+use replicarium_scenario::exact_span;
 use replicarium_session::Session;
 use replicarium_stage::scene::{Detail, Scene};
 
@@ -94,7 +95,7 @@ fn solution(id: &str) -> &'static [&'static str] {
         "read-back-in-time" => {
             &["Cut a link > S1 > S2", "Cut a link > S1 > S3", "Write", "settle", "settle", "Kill > S1"]
         }
-        "two-primaries-one-cut" => &["Partition > S1 > C1 > Cut them off", "Write"],
+        "two-primaries-one-cut" => &["Partition > S1 > Client 1 > Cut them off", "Write"],
         "serve-rot" => {
             &["Flip a bit > on S1", "Partition > S2 > S3 > Cut them off", "settle", "settle", "Restore the links"]
         }
@@ -144,7 +145,7 @@ fn after_settling_the_caption_says_what_became_of_the_action() {
     let script = ["Partition > S4 > S5 > Cut them off", "Write", "settle", "Read > from S5", "settle"];
     assert_eq!(said("miss-the-quorum", &script[..3]), "The write of “Meet at 8” was acknowledged.");
     assert_eq!(said("miss-the-quorum", &script), "The read of notes.txt fails: the client could not reach S5.");
-    let split = said("two-primaries-one-cut", &["Partition > S1 > C1 > Cut them off", "settle"]);
+    let split = said("two-primaries-one-cut", &["Partition > S1 > Client 1 > Cut them off", "settle"]);
     assert!(split.ends_with("Two servers now act as the primary: S1 and S2."), "{split}");
     let lost = said("longest-log-wins", &solution("longest-log-wins")[..15]);
     assert!(lost.starts_with("S1 asked for votes, but has not won. S3 refuses"), "{lost}");
@@ -291,4 +292,47 @@ fn stepping_stops_while_only_the_primary_has_an_acknowledged_write() {
         let holders: Vec<_> = playback.session().view().servers.iter().map(has_last_write).collect();
         assert_eq!(holders, [true, false, false], "seed {seed}");
     }
+}
+
+#[test]
+fn a_protocol_that_would_be_refused_is_not_offered() {
+    let (_, text) = EARLIER_REVISIONS.iter().find(|(name, _)| *name == "revisions/2/through-the-storm").unwrap();
+    let exercise = Exercise::parse("through-the-storm.toml", text).unwrap();
+    let offered = Design::new(&exercise, &exercise.scenario).settings;
+    assert!(offered.len() > 5 && offered.iter().all(|setting| setting.key != "protocol.name"));
+}
+
+#[test]
+fn the_caption_of_a_corrupt_read_quotes_what_arrived() {
+    let seen = captions(&challenge("where-it-rotted"));
+    let read = seen.iter().find(|caption| caption.contains("The data is corrupt")).unwrap();
+    assert!(read.starts_with("The client reads “W") && !read.contains("What was written."), "{read}");
+}
+
+#[test]
+fn the_caption_calls_a_write_lost_at_the_moment_at_which_the_loss_is_complete() {
+    for seed in 1..=20 {
+        let exercise = challenge("certain-from-when").drawn(seed).unwrap();
+        let question = &exercise.questions[1];
+        let right = question.right(&exercise, &Attempt::run(&exercise.scenario, seed, &[])).unwrap();
+        let mut playback = Playback::new(&exercise, Session::new(&exercise.scenario, seed));
+        while !caption(&playback).contains("is lost") && playback.run.clock() < exercise.scenario.until {
+            playback.advance(Advance::Next, exercise.scenario.until, false);
+            playback.run.arrive();
+        }
+        let (is_right, feedback) = question.judge(&right, &exact_span(playback.run.clock()));
+        assert!(is_right, "{}: {}: {feedback}", exercise.text, caption(&playback));
+    }
+}
+
+/// The caption at each moment of a challenge's own run.
+fn captions(exercise: &Exercise) -> Vec<String> {
+    let mut playback = Playback::new(exercise, Session::new(&exercise.scenario, exercise.seed));
+    let mut seen = Vec::new();
+    while playback.run.clock() < exercise.scenario.until {
+        playback.advance(Advance::Next, exercise.scenario.until, false);
+        playback.run.arrive();
+        seen.push(caption(&playback));
+    }
+    seen
 }

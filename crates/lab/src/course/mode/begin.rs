@@ -6,6 +6,7 @@ use replicarium_consistency::picture::{Picture, View};
 use replicarium_course::{Attempt, Deciding, Exercise, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
+use replicarium_player::history::labelled_history;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Opening, Session};
 
@@ -132,7 +133,8 @@ fn resume(opened: &Opened, attempt: Option<Submission>) -> (Opening, Option<Comm
 /// The history of an exercise's whole run, if the exercise shows it.
 fn history(exercise: &Exercise) -> Option<Picture> {
     exercise.lesson_plan().ok().filter(|plan| plan.details.shows_history && exercise.kind.is_of_questions())?;
-    let judged = Attempt::run(&exercise.scenario, exercise.seed, &[]).session.consistency();
+    let session = Attempt::run(&exercise.scenario, exercise.seed, &[]).session;
+    let judged = labelled_history(&session, &session.view());
     Some(Picture::new(&judged.history, judged.report.worst_key()?, &View::default()))
 }
 

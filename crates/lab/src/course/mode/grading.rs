@@ -8,6 +8,7 @@ use serde::Serialize;
 use super::state::CourseState;
 use crate::act::Act;
 use crate::browser::{dom, embedding};
+use crate::course::finding;
 use crate::course::{CourseAct, assignment};
 use crate::effect::Effects;
 use crate::labels::Shared;
@@ -165,6 +166,7 @@ impl CourseState {
         let mut grade = grading.finish();
         let result = self.record_grade(&submission, &mut grade);
         let Some(opened) = &mut self.opened else { return };
+        finding::use_caption_words(&mut grade, &opened.exercise, &submission, &counterexamples);
         let is_lesson = !opened.exercise.is_challenge();
         let is_regrade = std::mem::take(&mut opened.is_regrade);
         let is_practice = opened.counting.is_practice;

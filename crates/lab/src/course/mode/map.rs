@@ -5,8 +5,8 @@ use replicarium_engine::text::counted;
 use yew::prelude::*;
 
 use super::state::CourseState;
-use crate::act::Act;
 use crate::act::load_error::LoadError;
+use crate::act::{Act, ImportAct};
 use crate::browser::{dom, files};
 use crate::course::source::{self, Source};
 use crate::course::status::{self, Status};
@@ -115,6 +115,7 @@ fn for_teachers(act: &Callback<Act>) -> Html {
             <a key="write" class="button" href={format!("#{}", editor::ADDRESS)} data-testid="write-exercise">{ "Write an exercise" }</a>
             <label key="open" class="button" title="Choose the course’s files, or drop its folder on this page">{ "Open a course…" }
                 <input class="hidden" type="file" multiple=true data-testid="course-files" onchange={files::on_chosen(act, taken)} /></label>
+            <button key="submission" data-testid="open-submission" onclick={act.reform(|_| Act::Import(ImportAct::ChooseScenario))}>{ "Open a submission…" }</button>
         </p>
     }
 }
@@ -171,6 +172,7 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
                                 <span key="mark" class="state-mark" aria-hidden="true">{ mark }</span>
                                 <span key="title">{ &entry.title }</span>
                                 <small key="state">{ word }</small>
+                                { for needed_lesson(entry, course, state) }
                             </a>
                         </li>
                     }
@@ -178,6 +180,12 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
             </ul>
         </section>
     }
+}
+
+fn needed_lesson(challenge: &Entry, course: &Course, state: &CourseState) -> Option<Html> {
+    let needed = state.outline.needs(&challenge.id)?;
+    let (index, lesson) = path(course).into_iter().enumerate().find(|(_, entry)| entry.id == needed)?;
+    Some(html! { <small key="needs" class="needs">{ format!("Needs lesson {}: {}", index + 1, lesson.title) }</small> })
 }
 
 /// The link to the last unfinished exercise, or else to the next one.

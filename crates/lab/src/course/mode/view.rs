@@ -11,14 +11,15 @@ use yew::prelude::*;
 
 use super::state::CourseState;
 use super::{CourseMode, map, unreadable};
-use crate::act::Act;
+use crate::act::{Act, ImportAct};
+use crate::browser::files;
 use crate::course::card::Card;
 use crate::course::challenge::Challenge;
 use crate::course::lesson::Lesson;
 use crate::course::source::Source;
 use crate::course::workshop::WorkshopTask;
-use crate::course::{assignment, status, steps};
-use crate::editor::{Editor, LabRun};
+use crate::course::{CourseAct, assignment, status, steps};
+use crate::editor::{self, Editor, LabRun};
 use crate::names;
 
 impl CourseMode {
@@ -61,12 +62,29 @@ impl CourseMode {
         })
     }
 
+    /// The bar above the map and the editor, beside the site's header.
+    pub(crate) fn view_map_bar(&self, act: &Callback<Act>) -> Html {
+        let shows_editor = self.state.as_ref().is_some_and(|course| course.shows_editor);
+        html! {
+            <section class="lesson-head" aria-label="Toolbar">
+                <span>{ if shows_editor { "Exercise editor" } else { "Course" } }</span>
+                <button class="outlined" data-testid="course-leave" onclick={act.reform(|_| Act::Course(CourseAct::Leave))}>{ "Open the lab" }</button>
+                // The shortcut for opening a file clicks it.
+                <input id="scenario-file" class="hidden" type="file" tabindex="-1" aria-label="Choose a submission" data-testid="scenario-file"
+                    onchange={files::on_chosen(act, |list| Act::Import(ImportAct::ScenarioChosen(list)))} />
+            </section>
+        }
+    }
+
     pub(crate) fn view_unreadable(&self, act: &Callback<Act>) -> Option<Html> {
         unreadable::draw(self.state.as_ref()?, act)
     }
 
-    /// The bar of the exercise that is open.
+    /// The bar of the exercise that is open, or the way back to the editor.
     pub(crate) fn view_steps(&self, act: &Callback<Act>) -> Html {
+        if self.is_editor_waiting && !self.is_open() {
+            return editor::way_back();
+        }
         let Some(opened) = self.opened() else { return Html::default() };
         let Some(course) = &self.state else { return Html::default() };
         let map = course.map.as_ref();
