@@ -21,7 +21,7 @@ const STILLS = {
   "split-brain": 3,
   chain: 2,
   "raft-election": 4,
-  "quorum-overlap": 3,
+  "quorum-overlap": 5,
   "sites-lost-update": 3,
   "erasure-any-two": 4,
   "gitlab-2017": 3,
@@ -83,7 +83,7 @@ function gradebook() {
   const cwd = mkdtempSync(join(tmpdir(), "replicarium-class-"));
   try {
     for (const [letter, commands] of Object.entries(attempts)) {
-      const fields = ["submission = 1", 'exercise = "lose-an-ok"', "revision = 1", engine, "seed = 61", "tries = 1"];
+      const fields = ["submission = 1", 'exercise = "lose-an-ok"', "revision = 2", engine, "seed = 61", "tries = 1"];
       writeFileSync(join(cwd, `${letter}.toml`), [...fields, `name = "Student ${letter}"`, `at = [${commands}]`].join("\n"));
     }
     // The exit code is 1, because not every student has passed.

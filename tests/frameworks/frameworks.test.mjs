@@ -29,7 +29,7 @@ async function useApp(address) {
   const page = await visit(address, { allowed: NO_ICON });
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
   await atStep(page, 2);
-  assert.deepEqual(await page.locator("#story").evaluate(illegible), []);
+  assert.deepEqual(await page.locator("#story").getByTestId("stage").evaluate(illegible), []);
   await press("Rename");
   await page.locator("#story .client", { hasText: "Ward" }).waitFor();
   await atStep(page, 2);

@@ -1,11 +1,10 @@
 // Finds the texts of a stage that a reader can't read, as the browser has drawn them.
 
-/** Runs in the page, on the host of a shadow tree with a stage. Returns a sentence for each fault. */
-export function illegible(host) {
-  const OPAQUE = ".server, .server-button, .round .copy, .note, .client, .coordinator, .told, .annotation, .wait > *, .stage-panel, .raft-logs, .zone-name > span";
+/** Runs in the page, on a stage. Returns a sentence for each fault. */
+export function illegible(stage) {
+  const OPAQUE = ".server, .server-button, .round .copy, .note, .client, .coordinator, .told, .annotation, .wait > *, .stage-panel, .raft-logs, .zone-name > span, .rim > span";
   // A file's name or content can have any length, so it may end in an ellipsis.
   const ANY_LENGTH = ".copy .name, .copy .text, .copy .below, .copy small span, .log-entry bdi, .told > b";
-  const stage = host.shadowRoot.querySelector("[data-testid=stage]");
   const all = (selector) => [...stage.querySelectorAll(selector)];
   const name = (element) => element.dataset.testid ?? element.classList[0] ?? element.parentElement.classList[0];
   const ancestors = (element) => (element === stage ? [stage] : [element, ...ancestors(element.parentElement)]);

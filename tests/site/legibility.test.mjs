@@ -4,18 +4,21 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 
-import { article, close, figure } from "./article.mjs";
+import { article, close, figure, site } from "./article.mjs";
+import { visit } from "./browser.mjs";
 import { illegible } from "./legibility.mjs";
 
 const SCENARIOS = new URL("../../scenarios/", import.meta.url);
-const stepsOf = (slug) => readFileSync(new URL(`${slug}.toml`, SCENARIOS), "utf8").split("\n[[step]]").length - 1;
+const textOf = (slug) => readFileSync(new URL(`${slug}.toml`, SCENARIOS), "utf8");
+const titleOf = (slug) => /^title = "(.*)"$/m.exec(textOf(slug))[1];
+const stepsOf = (slug) => textOf(slug).split("\n[[step]]").length - 1;
 const SLUGS = readdirSync(SCENARIOS).filter((name) => name.endsWith(".toml")).map((name) => name.replace(".toml", ""));
 
 async function faultsAt(page, step) {
   await page.locator(`[data-testid=story][data-step="${step}"][data-moving=false]`).waitFor();
   await page.locator(".server").first().waitFor();
   await page.evaluate(() => globalThis.probe.settled());
-  return page.locator("replicarium-figure").evaluate(illegible);
+  return page.getByTestId("stage").evaluate(illegible);
 }
 
 async function assertLegible(slugs, width, height) {
@@ -38,6 +41,28 @@ test("the most crowded stories are legible in a figure of the usual size", () =>
 for (const [width, height] of [[700, 450], [1366, 680], [390, 720]]) {
   test(`every step of every story is legible at ${width}×${height}`, () => assertLegible(SLUGS, width, height));
 }
+
+test("every step of every story is legible on its own page on a phone", async () => {
+  const page = await visit("about:blank", { width: 390, height: 664 });
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  const faults = [];
+  for (const slug of SLUGS.filter(stepsOf)) {
+    await page.goto(`${site.origin}/#/example/${slug}`);
+    await page.getByRole("heading", { level: 1, name: titleOf(slug), exact: true }).waitFor();
+    for (let step = 1; step <= stepsOf(slug); step++) {
+      await page.locator(`[data-testid=story][data-step="${step}"][data-moving=false]`).waitFor();
+      await page.getByTestId(/^server-/).first().waitFor();
+      await page.evaluate(() => globalThis.probe.settled());
+      // A story in the table has no stage.
+      for (const stage of await page.getByTestId("stage").all()) {
+        faults.push(...(await stage.evaluate(illegible)).map((fault) => `${slug} step ${step}: ${fault}`));
+      }
+      await page.getByTestId("step-next").dispatchEvent("click");
+    }
+  }
+  assert.deepEqual(faults, []);
+  await close(page);
+});
 
 test("long names of zones are whole, and the check finds one that is cut off or covered", async () => {
   const toml = `version = 2\ncluster.zones = ["Basement", "WAREHOUSE"]\nstep = [{ text = "Two zones.", time = "0 s" }]`;

@@ -3,7 +3,7 @@
 
 use std::f64::consts::{FRAC_PI_2, PI};
 
-use replicarium_engine::sim::{FileId, MessageId, Time};
+use replicarium_engine::sim::{FileId, MessageId, NodeId, Time};
 use replicarium_engine::world::{MessageKind, MessageView};
 use web_sys::CanvasRenderingContext2d;
 
@@ -39,6 +39,10 @@ pub(crate) struct MessageChip {
     /// Its heading, in radians.
     pub(crate) angle: f64,
     kind: Kind,
+    to: NodeId,
+    /// The text of one message, and the number of messages that it stands for.
+    single: String,
+    count: usize,
 }
 
 pub(crate) struct Colours<'a> {
@@ -71,6 +75,10 @@ fn face(message: &MessageView, file: Option<FileId>, label: &str) -> Option<(Kin
     })
 }
 
+fn width_of(text: &str) -> f64 {
+    safe_width(text, TYPE_SIZE) * BOLD + 8.0
+}
+
 impl MessageChip {
     /// The chip on its route, clear of both ends. `size` is relative to the usual one.
     pub(crate) fn of(
@@ -86,7 +94,7 @@ impl MessageChip {
             return None;
         }
         let (kind, text) = face(message, file, label)?;
-        let width = (safe_width(&text, TYPE_SIZE) * BOLD + 8.0) * size;
+        let width = width_of(&text) * size;
         let height = HEIGHT * size;
         let clearance = |share: f64| {
             let (_, heading) = route.place(share);
@@ -100,7 +108,20 @@ impl MessageChip {
         }
         let Flight { at, angle, .. } = Flight::within(message, route, now, is_resting, clearance / route.length());
         let rect = Rect { x: at.x - width / 2.0, y: at.y - height / 2.0, width, height };
-        Some(Self { message: message.id, rect, text, angle, kind })
+        Some(Self { message: message.id, rect, single: text.clone(), text, angle, kind, to: message.to, count: 1 })
+    }
+
+    /// One chip such as "✓ ok ×2" for both, if they say the same to the same node.
+    pub(crate) fn joined(&self, other: &Self) -> Option<Self> {
+        if self.kind != other.kind || self.to != other.to || self.single != other.single {
+            return None;
+        }
+        let count = self.count + other.count;
+        let text = format!("{} ×{count}", self.single);
+        let width = width_of(&text) * self.rect.height / HEIGHT;
+        // It grows away from the node that it is heading for.
+        let x = self.rect.x - (width - self.rect.width) * f64::midpoint(self.angle.cos(), 1.0);
+        Some(Self { rect: Rect { x, width, ..self.rect }, text, single: self.single.clone(), count, ..*self })
     }
 
     pub(crate) fn colours<'a>(&self, palette: &'a Palette) -> Colours<'a> {

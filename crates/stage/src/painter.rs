@@ -290,8 +290,12 @@ pub(crate) fn take_chips(
         let chip = surface.contents(message).and_then(chip).or_else(|| chip(&surface.label(message)));
         let Some(mut chip) = chip else { return true };
         chip.rect = chip.rect.kept_in(&stage);
-        let has_room =
-            surface.has_room(&chip.rect) && !chips.iter().any(|other| other.rect.grown(-3.0).overlaps(&chip.rect));
+        if let Some(covered) = chips.iter_mut().find(|other| other.rect.grown(-3.0).overlaps(&chip.rect)) {
+            let Some(both) = covered.joined(&chip).filter(|both| surface.has_room(&both.rect)) else { return true };
+            *covered = both;
+            return false;
+        }
+        let has_room = surface.has_room(&chip.rect);
         if has_room {
             chips.push(chip);
         }

@@ -171,6 +171,11 @@ pub fn number(count: usize) -> f64 {
     f64::from(u32::try_from(count).unwrap_or(u32::MAX))
 }
 
+/// The distance between two boxes, along the axis on which they are furthest apart.
+pub(crate) fn gap(one: Rect, other: Rect) -> f64 {
+    (one.x - other.right()).max(other.x - one.right()).max(one.y - other.bottom()).max(other.y - one.bottom())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -3,7 +3,7 @@
 use replicarium_engine::sim::{ClientId, NodeId};
 
 use super::{Layout, number};
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Point, Rect, gap};
 use crate::scene::{Outcome, Scene};
 use crate::words::{BOLD, safe_width, text_width, wrapped_lines};
 
@@ -12,6 +12,8 @@ const GAP: f64 = 7.0;
 const NARROW: [f64; 3] = [112.0, 88.0, 74.0];
 /// The distances from its client that are tried for a narrow result.
 const DISTANCES: [f64; 7] = [0.0, 12.0, 24.0, 40.0, 60.0, 90.0, 130.0];
+/// Further from its client, a result could be taken for another client's.
+const SHARED_STAGE_DISTANCE: f64 = 40.0;
 const LINE_HEIGHT: f64 = 14.0;
 /// How far a note stands above its card.
 const NOTE_OVERHANG: f64 = 5.0;
@@ -59,11 +61,18 @@ impl Layout {
         let points = self.link_points(scene);
         for (client, outcome) in scene.clients.iter().filter_map(|client| Some((client.id, client.outcome.as_ref()?))) {
             let Some(node) = self.node(NodeId::Client(client)) else { continue };
+            let others = self.nodes.iter().filter(|other| matches!(other.id, NodeId::Client(_)) && other.id != node.id);
+            let is_own = |rect: &Rect| {
+                let distance = gap(*rect, node.rect);
+                others
+                    .clone()
+                    .all(|other| distance <= SHARED_STAGE_DISTANCE && distance <= gap(*rect, other.rect) + 1.0)
+            };
             let place = |size: (f64, f64), distance: f64| {
                 let places = around(node.rect.grown(distance), size).map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
                 let free =
                     places.into_iter().filter(|rect| !taken.iter().any(|other| other.overlaps(&rect.grown(2.0))));
-                free.min_by_key(|rect| covered(rect, walls, &points))
+                free.filter(is_own).min_by_key(|rect| covered(rect, walls, &points))
             };
             let whole = |is_large: bool, has_source: bool| {
                 let rect = place(size(outcome, is_large, has_source), 0.0)?;

@@ -5,17 +5,13 @@ use std::f64::consts::TAU;
 use replicarium_engine::sim::NodeId;
 
 use super::{Input, Layout, Node};
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Point, Rect, gap};
 
 const DIRECTIONS: u8 = 16;
 /// The lengths of its link that are tried, the preferred one first.
 const LINK_LENGTHS: [f64; 3] = [90.0, 56.0, 34.0];
 /// More room around it counts for nothing.
 const ENOUGH_ROOM: f64 = 70.0;
-
-fn gap(one: Rect, other: Rect) -> f64 {
-    (one.x - other.right()).max(other.x - one.right()).max(one.y - other.bottom()).max(other.y - one.bottom())
-}
 
 impl Layout {
     pub(super) fn place_clients(&mut self, input: &Input) {

@@ -9,6 +9,7 @@ mod choice;
 mod clients;
 mod column;
 mod coordinator;
+pub(crate) mod copies;
 mod fan;
 mod grid;
 mod link_marks;
@@ -215,6 +216,14 @@ impl Layout {
                 (input.zones.is_empty() && choice::fits(&nodes, 0.0, room)).then_some(nodes)
             }),
         };
+        // The grid has one box for each zone.
+        let is_better_as_grid = |nodes: &Vec<Node>| {
+            input.is_lab
+                && input.topology == Topology::Fan
+                && zones::around(input, nodes, &[], room).len() > input.zones.len()
+                && grid::arrange(input, below(strip)).is_some()
+        };
+        let nodes = nodes.filter(|nodes| !is_better_as_grid(nodes));
         let is_grid = nodes.is_none();
         if let Some(nodes) = nodes {
             self.nodes = nodes;

@@ -207,7 +207,7 @@ impl<'a> Cards<'a> {
             is_notable: !role.is_empty() && (is_leader || is_tail || server.role == Role::Joining),
             epoch: epoch.map(|roles| format!("{} {}", roles.epoch, server.epoch)),
             notes: self.notes(server, &chips),
-            countdown: if is_crowd {
+            countdown: if is_crowd || self.is_annotated_as_replaced(server) {
                 None
             } else {
                 // The lab draws the heartbeats themselves, and a bar on every server would only be clutter.
@@ -260,6 +260,11 @@ impl<'a> Cards<'a> {
         }
     }
 
+    /// A story says beside an old primary that another took over. The timeout that led there is no news then.
+    fn is_annotated_as_replaced(&self, server: &ServerView) -> bool {
+        !self.detail.is_full && self.topology != Topology::Mesh && successor(server, self.view).is_some()
+    }
+
     fn is_outside_focus(&self, server: &ServerView) -> bool {
         self.focus.is_some_and(|focus| server.groups.iter().all(|own| own.group != focus.group))
     }
@@ -310,7 +315,7 @@ impl<'a> Cards<'a> {
             notes.extend(self.overwritten(server));
         }
         notes.extend(clock.into_iter().flatten());
-        if is_up && self.detail.coordinator && server.suspected {
+        if is_up && self.detail.coordinator && server.suspected && !self.is_annotated_as_replaced(server) {
             notes.push("suspected".to_owned());
         }
         notes.extend(self.other_leadership(server));
@@ -393,15 +398,9 @@ impl<'a> Cards<'a> {
             file.is_some_and(|file| file.protocol.splits_files())
         };
         let leader = self.view.policy.description().roles().map(|roles| roles.leader);
-        // Where the servers elect their leader, their logs show what is applied.
-        let is_unapplied = || {
-            let is_appointed = self.view.policy.description().has_appointed_leader();
-            let is_stored = is_appointed && copy.on_disk && !copy.is_primary && !copy.is_dirty;
-            is_stored && self.session.visible_version(server, copy.file).is_some_and(|shown| shown < copy.version)
-        };
         let (kind, remark) = match copy.health {
             CopyHealth::Fresh if is_shard() => ("", Some(SHARD_REMARK)),
-            CopyHealth::Fresh if is_unapplied() => ("pending", Some("not applied")),
+            CopyHealth::Fresh if is_unapplied(copy, server, self.session) => ("pending", Some("not applied")),
             CopyHealth::Fresh if self.detail.is_full && !copy.on_disk => ("pending", Some("arriving")),
             CopyHealth::Fresh if copy.is_dirty => ("pending", Some("dirty")),
             CopyHealth::Fresh if self.detail.is_full && self.topology == Topology::Mesh && copy.is_primary => {
@@ -476,4 +475,12 @@ pub fn successor(server: &ServerView, view: &View) -> Option<ServerId> {
     let server = Some(server).filter(leads)?;
     let newer = view.servers.iter().filter(leads).filter(|other| other.epoch > server.epoch);
     newer.max_by_key(|other| other.epoch).map(|other| other.id)
+}
+
+/// Whether a replica has a copy on disk that its readers can't see yet. Where the servers elect their leader, their logs
+/// show that instead.
+#[must_use]
+pub fn is_unapplied(copy: &CopyView, server: ServerId, session: &Session) -> bool {
+    let is_stored = session.description().has_appointed_leader() && copy.on_disk && !copy.is_primary && !copy.is_dirty;
+    is_stored && session.visible_version(server, copy.file).is_some_and(|shown| shown < copy.version)
 }

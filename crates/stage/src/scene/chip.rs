@@ -47,6 +47,12 @@ impl Chip {
         }
     }
 
+    /// A shorter form of a word that quotes a lost write. Cut off, that word would lack its "lost".
+    pub(crate) fn short_word(&self) -> &str {
+        let names_loss = self.kind == "survivor" || (self.anomaly.is_some() && !self.is_wrong_value);
+        if names_loss && !self.is_doomed && self.state != "corrupt" { "write lost" } else { self.word() }
+    }
+
     /// Marks its value as wrong, unless it has the mark of a loss.
     pub(super) fn mark_value(&mut self, label: &str) {
         if self.anomaly.is_none() || self.is_wrong_value {

@@ -38,7 +38,7 @@ use replicarium_session::Session;
 
 pub use self::annotations::Annotation;
 use self::card::Cards;
-pub use self::card::{Card, duty_word, successor};
+pub use self::card::{Card, duty_word, is_unapplied, successor};
 pub use self::chip::{AppliedChange, Chip};
 pub use self::coordinator::Coordinator;
 pub use self::detail::Detail;

@@ -9,7 +9,8 @@ use replicarium_session::Subject;
 
 use super::tests::{at, story};
 use super::*;
-use crate::geometry::Rect;
+use crate::geometry::{Rect, gap};
+use crate::layout::copies::ShownCopies;
 use crate::layout::{Adjustments, Input, Layout, LinkMark};
 
 /// The stage of a story at 1366×768, 700×450 and 390×844.
@@ -115,6 +116,46 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
             for (index, rect) in all.iter().enumerate() {
                 if rect.kept_in(&layout.bounds) != *rect || all[..index].iter().any(|other| other.overlaps(rect)) {
                     faults.push(format!("{place} covers or clips {rect:?} on {stage:?}"));
+                }
+            }
+        }
+    });
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+/// The stage of a story's own page at 390×664, and of a figure of the usual height on that phone.
+const PHONES: [(f64, f64); 2] = [(378.0, 380.0), (346.0, 280.0)];
+const REQUESTS_HEIGHT: f64 = 105.0;
+
+#[test]
+#[ignore = "slow"]
+fn a_phone_shows_the_copies_that_a_step_is_about_and_each_result_beside_its_client() {
+    let mut faults = Vec::new();
+    each_step(|place, step, session, scene| {
+        let view = session.view();
+        for (width, height) in PHONES {
+            let stage = (width, height - if scene.requests.is_some() { REQUESTS_HEIGHT } else { 0.0 });
+            let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
+            let mut report = |fault: String| faults.push(format!("{place} {fault} on {stage:?}"));
+            // A ring's logs show the copies, and a crowd has none.
+            let has_chips = !matches!(scene.topology, Topology::Ring | Topology::Crowd);
+            for (card, server) in scene.cards.iter().zip(&view.servers).filter(|_| has_chips) {
+                let shown = ShownCopies::of(card, layout.node(card.id.into()).unwrap(), true);
+                let drawn: Vec<&Chip> = shown.named.iter().chain(shown.small).chain(shown.on_rim).collect();
+                for copy in &server.copies {
+                    let is_subject = step.highlight.contains(&Highlight::File(copy.name.clone()));
+                    if drawn.iter().all(|chip| chip.file != copy.file) && (is_subject || shown.hidden == 0) {
+                        report(format!("hides {} on {}", copy.name, card.id));
+                    }
+                }
+            }
+            if layout.panels.len() < scene.panels.len() {
+                report("hides a panel".to_owned());
+            }
+            for callout in layout.callouts(scene, &[], &layout.walls(scene)) {
+                let distance = |client: ClientId| gap(callout.rect, layout.node(NodeId::Client(client)).unwrap().rect);
+                if scene.clients.iter().any(|other| distance(other.id) + 1.0 < distance(callout.client)) {
+                    report(format!("has the result of {} beside another client", callout.client));
                 }
             }
         }

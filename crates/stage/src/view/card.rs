@@ -11,14 +11,13 @@ use super::placed::data_box;
 use super::values;
 use crate::excerpt::Excerpt;
 use crate::hue::hue_index;
+use crate::layout::copies::{ShownCopies, is_narrow, name_excess};
 use crate::layout::{Edge, Node, Side, Style, number};
 use crate::logs::Votes;
 use crate::media::media_type;
 use crate::scene::{AppliedChange, Card, Chip};
-use crate::words::{safe_width, text_width};
+use crate::words::{BOLD, safe_width, text_width};
 
-/// The width of a copy without its name, with the gap after it.
-const MINI_WIDTH: f64 = 30.0;
 /// The width per copy that a line needs to show the files' names.
 const NAMED_WIDTH: f64 = 60.0;
 /// The width per copy that a line needs to show their texts too.
@@ -57,18 +56,18 @@ pub(super) struct Props {
 pub(super) fn ServerCard(props: &Props) -> Html {
     let Props { card, node, member, is_next, menu, .. } = props;
     let id = card.id;
-    let (size, narrowest) = match node.style {
-        Style::Roomy(_) => ("roomy", 215.0),
-        Style::Tight(_) => ("tight", 150.0),
-        Style::Line if props.button.is_some() => ("line", 215.0),
-        // The contents of a lone copy say more than an ordinary role.
-        Style::Line => ("line", if card.chips.len() + card.more == 1 { 185.0 } else { 130.0 }),
-        Style::Flat => ("flat", 215.0),
-        Style::Upright { is_roomy } => (if is_roomy { "upright large" } else { "upright" }, 76.0),
-        Style::Box => ("box", 70.0),
-        Style::Cell => ("cell", 0.0),
+    let size = match node.style {
+        Style::Roomy(_) => "roomy",
+        Style::Tight(_) => "tight",
+        Style::Line => "line",
+        Style::Flat => "flat",
+        Style::Upright { is_roomy: true } => "upright large",
+        Style::Upright { is_roomy: false } => "upright",
+        Style::Box => "box",
+        Style::Cell => "cell",
     };
-    let is_narrow = node.rect.width < if member.is_some() { 48.0 } else { narrowest };
+    let is_narrow =
+        if member.is_some() { node.rect.width < 48.0 } else { is_narrow(card, node, props.button.is_some()) };
     let is_role_in_note = member.is_none() && is_role_in_note(props, is_narrow);
     let class = classes!(
         "server",
@@ -102,7 +101,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         Some(member) => circle(props, member),
         None if node.style == Style::Cell => Html::default(),
         None if node.style == Style::Box => summary(card),
-        None => copies(props, is_narrow),
+        None => copies(props),
     };
     let slug = format!("server-{id}");
     let is_cell = node.style == Style::Cell;
@@ -157,11 +156,6 @@ fn note(notes: &[&str], type_size: f64, width: f64) -> Html {
     let shown = beginnings.find(|text| safe_width(text, type_size) <= width).unwrap_or_else(|| notes[0].to_owned());
     let rest = all[shown.len()..].to_owned();
     html! { <span class="note" title={all}>{ shown }<span>{ rest }</span></span> }
-}
-
-/// How much wider than an ID its name is, about.
-fn name_excess(card: &Card) -> f64 {
-    (text_width(&card.name) - text_width(&card.id.to_string())).max(0.0)
 }
 
 /// A name may be cut short, so it has a tooltip.
@@ -230,28 +224,10 @@ fn summary(card: &Card) -> Html {
     }
 }
 
-fn copies(props: &Props, is_narrow: bool) -> Html {
+fn copies(props: &Props) -> Html {
     let Props { card, node, .. } = props;
-    let rows = match node.style {
-        Style::Roomy(rows) | Style::Tight(rows) => rows,
-        Style::Line => 0,
-        _ => 1,
-    };
-    // The newest files keep their names; the others share a row.
-    let named = if card.chips.len() <= rows { card.chips.len() } else { rows.saturating_sub(1) };
-    let (small, named) = card.chips.split_at(card.chips.len() - named);
-    let heading_width = match (rows, is_narrow) {
-        (1.., _) => 16.0,
-        (0, true) if card.status == ServerStatus::Up || props.button.is_none() => 68.0,
-        (0, true) => 92.0,
-        (0, false) if props.button.is_none() => 128.0,
-        (0, false) => 150.0,
-    };
-    let unused = [(props.button.is_none(), 34.0), (card.role.is_empty() && !is_narrow, 56.0)];
-    let unused: f64 = unused.iter().filter(|(is_unused, _)| rows == 0 && *is_unused).map(|(_, width)| width).sum();
-    let room = node.rect.width - heading_width + unused;
-    // On a line, a long name takes the room of all copies but one.
-    let room = if rows == 0 { (room - name_excess(card)).max(room.min(MINI_WIDTH)) } else { room };
+    let shown = ShownCopies::of(card, node, props.button.is_some());
+    let ShownCopies { rows, room, named, ref small, .. } = shown;
     // A card without the featured file would otherwise look empty.
     let has_free_row = rows > 0 && card.chips.is_empty() && card.changes.is_empty();
     let names_others = has_free_row && card.more > 0 && !matches!(node.style, Style::Upright { .. });
@@ -259,17 +235,18 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
         <>
             <div class="heading">
                 { name(card) }<span class={role_class(card)}>{ card.role }</span>
-                if rows == 0 && room > MINI_WIDTH * 0.8 { { minis(props, small, room) } }
+                if rows == 0 { { minis(props, &shown) } }
                 if rows > 0 && small.is_empty() && card.more > 0 && !names_others {
                     <span class="more" title="Copies of other files">{ format!("+{}", card.more) }</span>
                 }
                 if let Some(epoch) = &card.epoch { <span class="epoch">{ epoch.clone() }</span> }
                 { button(props) }
             </div>
-            if rows > 0 && !small.is_empty() { { minis(props, small, room) } }
+            if rows > 0 && !small.is_empty() { { minis(props, &shown) } }
             { for named.iter().map(|one| chip(props, one, Some(room))) }
             if names_others { <span class="others">{ counted(card.more as u64, "other file") }</span> }
             if rows > card.chips.len() && !card.changes.is_empty() { { changes(&card.changes, room, node.style) } }
+            { rim(card, &shown) }
         </>
     }
 }
@@ -291,19 +268,30 @@ fn changes(all: &[AppliedChange], room: f64, style: Style) -> Html {
     }
 }
 
-/// As many copies as fit in a row, the newest last.
-fn minis(props @ Props { card, .. }: &Props, chips: &[Chip], room: f64) -> Html {
-    #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
-    let fitting = (room / MINI_WIDTH).max(1.0) as usize;
-    let is_overfull = chips.len() + card.more.min(1) > fitting;
-    let hidden = if is_overfull { chips.len().saturating_sub((fitting - 1).max(1)) } else { 0 };
-    let width = Some(room / number(chips.len() + card.more.min(1))).filter(|width| *width >= NAMED_WIDTH);
+/// The copies that share a row, the newest last.
+fn minis(props: &Props, ShownCopies { room, small, hidden, is_count_on_rim, .. }: &ShownCopies<'_>) -> Html {
+    let width = Some(room / number(small.len() + (*hidden).min(1))).filter(|width| *width >= NAMED_WIDTH);
     html! {
         <div class={classes!("minis", width.map(|_| "named"))}>
-            if hidden + card.more > 0 && fitting > 1 { <span class="more">{ format!("+{}", hidden + card.more) }</span> }
-            { for chips[hidden..].iter().map(|one| chip(props, one, width)) }
+            if *hidden > 0 && !is_count_on_rim { <span class="more">{ format!("+{hidden}") }</span> }
+            { for small.iter().map(|one| chip(props, one, width)) }
         </div>
     }
+}
+
+/// What has no room inside the card.
+fn rim(card: &Card, ShownCopies { small, on_rim, hidden, is_count_on_rim, .. }: &ShownCopies<'_>) -> Option<Html> {
+    let has_count = *is_count_on_rim && *hidden > 0 && card.status != ServerStatus::Killed;
+    let count = has_count.then(|| {
+        if small.is_empty() && on_rim.is_empty() { counted(*hidden as u64, "file") } else { format!("+{hidden}") }
+    });
+    let copy = |chip: &&Chip| {
+        let class = classes!("rim-copy", chip.state, format!("hue-{}", hue_index(chip.file)));
+        html! { <span {class} dir="auto">{ format!("{} {}", stem(&chip.name), chip.word()) }</span> }
+    };
+    (has_count || !on_rim.is_empty()).then(|| {
+        html! { <div class="rim">{ for on_rim.iter().map(copy) }if let Some(count) = count { <span class="more">{ count }</span> }</div> }
+    })
 }
 
 /// A file's name without its extension.
@@ -312,7 +300,7 @@ fn stem(name: &str) -> &str {
 }
 
 /// A chip with its name has a `width`. On a circle it has only its text.
-fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64>) -> Html {
+fn chip(Props { card, node, member, open, .. }: &Props, chip: &Chip, width: Option<f64>) -> Html {
     let server = card.id;
     let file = chip.file;
     let version = chip.versions.iter().map(|version| format!("v{version}")).collect::<Vec<_>>().join(", ");
@@ -364,7 +352,7 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
         (None, _) => html! { if chip.picture.is_none() { <b>{ mark }</b> } },
         (Some(width), Some(on_disk)) if width >= VALUE_WIDTH => values::draw_apart(chip, on_disk),
         (Some(width), _) if width >= VALUE_WIDTH && !chip.values.is_empty() => {
-            values::draw(chip, width, card.chips.len() + card.more == 1)
+            values::draw(chip, width, card.chips.len() + card.more == 1, node.style.is_roomy())
         }
         _ => {
             // Without room for both, a lone copy shows its text.
@@ -376,7 +364,10 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
             let text = text.filter(|_| member.is_some() || card.chips.len() + card.more == 1);
             let version = if text.is_some() { String::new() } else { version };
             let name = text.map_or_else(|| Html::from(name.to_owned()), Excerpt::draw);
-            html! { <><span class="name" dir="auto">{ name }</span><i>{ chip.word().to_owned() }</i><b>{ version }</b></> }
+            let room = if member.is_some() { node.rect.width * 1.9 } else { width.unwrap_or_default() };
+            let type_size = BOLD * if node.style.is_roomy() { 13.0 } else { 10.0 };
+            let word = if safe_width(chip.word(), type_size) + 30.0 > room { chip.short_word() } else { chip.word() };
+            html! { <><span class="name" dir="auto">{ name }</span><i>{ word.to_owned() }</i><b>{ version }</b></> }
         }
     };
     html! {

@@ -5,16 +5,30 @@ use yew::prelude::*;
 use crate::excerpt::Excerpt;
 use crate::layout::number;
 use crate::scene::{Chip, Value};
+use crate::words::safe_width;
 
 /// The width of a letter of the smallest type, about.
 const LETTER: f64 = 6.0;
 /// A text of this width fits any chip.
 const SHORT_TEXT: f64 = 9.0 * LETTER;
+const VERSION_WIDTH: f64 = 32.0;
 
 /// The inside of a chip that is so wide. The only file of a card can do without its name.
-pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool) -> Html {
+pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool, is_roomy: bool) -> Html {
     let shown = &chip.values[chip.values.len().saturating_sub(2)..];
     let word = if shown.len() == 1 { chip.word() } else { chip.anomaly.as_deref().unwrap_or_default() };
+    // A long word gets the places of the file's name and of the version, and then a shorter form.
+    let fits = |word: &str, beside: f64| {
+        if is_roomy {
+            safe_width(word, 12.6) + beside + 30.0 <= width
+        } else {
+            safe_width(word, 10.5) + beside + 8.0 <= width
+        }
+    };
+    let word = if word.is_empty() || fits(word, 0.0) { word } else { chip.short_word() };
+    let needs_versions_place = !fits(word, VERSION_WIDTH);
+    let name =
+        if is_alone && word.contains(' ') && !fits(word, VERSION_WIDTH + 3.0 * LETTER) { "" } else { &chip.name };
     let line = |(index, Value { version, text, excerpt, is_list, timestamp }): (usize, &Value)| {
         let room = width - 44.0 - if timestamp.is_some() { 54.0 } else { 0.0 };
         let text = text.as_deref().unwrap_or(&chip.name);
@@ -35,9 +49,9 @@ pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool) -> Html {
             None => text.into(),
         };
         html! {
-            <div class={classes!("value", is_dense.then_some("dense"), is_cramped.then_some("cramped"), is_long.then_some("long"))}>
+            <div class={classes!("value", is_dense.then_some("dense"), (is_cramped || needs_versions_place).then_some("cramped"), is_long.then_some("long"))}>
                 <span class="text" dir="auto">
-                    if is_captioned { { captioned(&chip.name, word.clone(), text) } } else { { text } }
+                    if is_captioned { { captioned(name, word.clone(), text) } } else { { text } }
                 </span>
                 <i>{ if index == 0 && !is_captioned { word } else { String::new() } }</i>
                 <time>{ timestamp.as_ref().map(|at| format!("at {at}")) }</time>

@@ -51,8 +51,10 @@ impl Backup {
         };
         let shown = if count > PLACES { PLACES - 1 } else { count };
         let kind = if settings.delay.is_some() { "Delayed replica" } else { "Backup" };
+        let name =
+            if settings.name.eq_ignore_ascii_case(kind) { String::new() } else { format!(": {}", settings.name) };
         Self {
-            title: format!("{kind}: {}, {}", settings.name, session.named(settings.place.to_string())),
+            title: format!("{kind}{name}, {}", session.named(settings.place.to_string())),
             status: backup.status,
             summary,
             files: backup.files[..shown].iter().map(label).collect(),
