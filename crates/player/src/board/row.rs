@@ -7,6 +7,7 @@ use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, CopyCount, CopyView, EventKind, OperationKind, OutcomeView, Placement, View};
 use replicarium_session::{Session, Subject};
 use replicarium_stage::excerpt::recent_contents;
+use replicarium_stage::scene::is_unapplied;
 
 use super::column::{Column, ServerState};
 use super::origin::{given, has_visitors_backup};
@@ -56,9 +57,13 @@ pub(crate) enum CellState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Flaw {
     Corrupt,
+    /// It is corrupt, and its server has found that out.
+    FailedChecksum,
     Stale,
     /// It has every acknowledged write, but the primary has a newer one.
     Behind,
+    /// It is on disk, but readers still get the version before it.
+    NotApplied,
     Unreachable,
     NotInSync,
     Surplus,
@@ -188,7 +193,9 @@ impl Row {
             let state = match copy {
                 Some(copy) if is_on_disk => {
                     let behind = is_behind(column.id).then_some(Flaw::Behind);
-                    CellState::Copy { content: copy.content.clone(), flaw: row.flaw(column, copy).or(behind) }
+                    let unapplied = is_unapplied(copy, column.id, session).then_some(Flaw::NotApplied);
+                    let flaw = row.flaw(column, copy).or(behind).or(unapplied);
+                    CellState::Copy { content: copy.content.clone(), flaw }
                 }
                 None if has_deleted(column) => CellState::Deleted,
                 _ => row.without_copy(column, session),
@@ -363,13 +370,24 @@ impl Row {
         })
     }
 
+    pub(crate) fn corrupt_copies(&self) -> usize {
+        let is_corrupt = |state: &CellState| {
+            matches!(state, CellState::Copy { flaw: Some(Flaw::Corrupt | Flaw::FailedChecksum), .. })
+        };
+        self.servers_with(is_corrupt).len()
+    }
+
     /// The words below its name.
     pub(crate) fn verdict(&self) -> String {
         if let Some(change) = self.unfinished_change() {
             return change;
         }
         let offline = self.cells.iter().filter(|cell| self.is_offline_on(cell.server)).count();
+        let corrupt = self.corrupt_copies();
         match self.status {
+            Status::Safe | Status::AtRisk if corrupt > 0 && !self.protocol.splits_files() => {
+                format!("{} intact, {corrupt} corrupt", self.holders.len() + offline)
+            }
             _ if self.has_survived && offline == 0 => match self.holders.len() {
                 1 => "1 copy survives".to_owned(),
                 count => format!("{count} copies survive"),

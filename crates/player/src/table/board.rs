@@ -5,8 +5,10 @@ use std::rc::Rc;
 
 use replicarium_engine::check::{Claim, CopyHealth};
 use replicarium_engine::replication::{Description, Layout, Property};
-use replicarium_engine::sim::{Content, NodeId};
-use replicarium_engine::world::{FileDescription, HolderView, MAIN_GROUP, Role, ServerStatus, ServerView, View};
+use replicarium_engine::sim::{Content, FileId, NodeId, ServerId};
+use replicarium_engine::world::{
+    EventKind, FileDescription, HolderView, MAIN_GROUP, Role, ServerStatus, ServerView, View,
+};
 use replicarium_session::Session;
 use replicarium_stage::scene::partition::{CUT_OFF, partitions};
 use replicarium_stage::scene::short_text;
@@ -108,6 +110,9 @@ fn add_details(row: &mut Row, file: &FileDescription, session: &Session, view: &
             Some(copy) => {
                 let flaw = match (copy.health, &cell.state) {
                     (CopyHealth::Fresh, _) if !copy.on_disk || is_in_page_cache(server.id) => Some(Flaw::InMemory),
+                    (CopyHealth::Corrupt, _) if has_failed_checksum(server.id, file.file, session) => {
+                        Some(Flaw::FailedChecksum)
+                    }
                     (_, CellState::Copy { flaw, .. }) => *flaw,
                     (CopyHealth::Fresh, _) => Some(Flaw::Surplus),
                     (CopyHealth::Corrupt, _) => Some(Flaw::Corrupt),
@@ -131,6 +136,16 @@ fn add_details(row: &mut Row, file: &FileDescription, session: &Session, view: &
     if row.status == Status::WriteLost && pieces < file.protocol.holders_needed() {
         row.status = Status::Lost;
     }
+}
+
+/// Whether a server has noticed the latest damage to its copy.
+fn has_failed_checksum(holder: ServerId, damaged: FileId, session: &Session) -> bool {
+    let latest = session.events().incidents().iter().rev().find_map(|event| match event.kind {
+        EventKind::RotFound { server, file } if server == holder && file == damaged => Some(true),
+        EventKind::CopyRotted { server, file, .. } if server == holder && file == damaged => Some(false),
+        _ => None,
+    });
+    latest == Some(true)
 }
 
 fn label(holder: &HolderView, protocol: Description) -> Option<String> {

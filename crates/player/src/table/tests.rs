@@ -85,6 +85,18 @@ fn shards_are_named_and_too_few_of_them_are_a_lost_file() {
 }
 
 #[test]
+fn a_copy_that_readers_cannot_see_yet_says_so() {
+    let mut session = with_files("protocol.apply_time = '500 ms'");
+    let content = Content::new(b"New");
+    session.apply(Command::Write { file: FILES[0].to_owned(), content, placement: Placement::EveryServer }).unwrap();
+    for (wait, expected) in [(200, Some(Flaw::NotApplied)), (800, None)] {
+        session.advance(session.now() + Span::from_millis(wait));
+        let cell = &Overview::of(&session).table.board.rows[0].cells[2];
+        assert_eq!(cell.state, CellState::Copy { content: Content::new(b"New"), flaw: expected });
+    }
+}
+
+#[test]
 fn a_copy_that_a_power_cut_would_lose_says_so() {
     let board = Overview::of(&with_files("system.name = 'redis'")).table.board;
     for cell in &board.rows[0].cells {
@@ -236,6 +248,23 @@ fn each_step_of_a_story_in_the_table_highlights_something() {
             let board = Overview::of_story(&run).table.board;
             let has_cell = board.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_highlighted);
             assert!(has_cell || board.columns.iter().any(|column| column.is_highlighted), "{slug}, step {index}");
+        }
+    }
+}
+
+#[test]
+fn a_corrupt_copy_shows_its_failed_checksum_once_the_server_has_checked_it() {
+    for (slug, found_at, server) in [("scrub", 1, 1), ("rot-caught", 2, 0)] {
+        let mut run = Run::new(Session::new(Scenario::by_slug(slug).unwrap(), 61));
+        let mut steps = crate::walkthrough::Walkthrough::of(run.session()).unwrap().unwrap();
+        for (index, expected) in [(found_at - 1, Flaw::Corrupt), (found_at, Flaw::FailedChecksum)] {
+            steps.go_to(&mut run, index, false);
+            let row = &Overview::of_story(&run).table.board.rows[0];
+            assert!(
+                matches!(row.cells[server].state, CellState::Copy { flaw, .. } if flaw == Some(expected)),
+                "{slug}"
+            );
+            assert_eq!(row.verdict(), "2 intact, 1 corrupt");
         }
     }
 }

@@ -21,11 +21,10 @@ impl Face {
         Self { class, content: html! { <span class="unseen">{ verbatim(spoken) }</span> } }
     }
 
-    /// On a phone, the cells are apart from their rows' names.
     fn of(row: &Row, class: &'static str, content: Option<Html>, remark: Option<Html>) -> Self {
         let content = html! {
             <>
-                <small class="board-cell-name" aria-hidden="true" translate="no">{ visible(&row.name).to_string() }</small>
+                { cell_name(row) }
                 <>{ content }</>
                 if let Some(remark) = remark { <small class="board-remark">{ remark }</small> }
             </>
@@ -34,22 +33,39 @@ impl Face {
     }
 }
 
-/// The line below a cell's contents: the file's badge or the server's role, and these notes.
-fn remark(Props { row, roles, awaits_badge, .. }: &Props, cell: &Cell, notes: &[Option<&str>]) -> Option<Html> {
+/// On a phone, the cells are apart from their rows' names.
+fn cell_name(row: &Row) -> Html {
+    html! { <small class="board-cell-name" aria-hidden="true" translate="no">{ visible(&row.name).to_string() }</small> }
+}
+
+/// The line below a cell's contents.
+struct Remark {
+    badge: Option<&'static str>,
+    text: String,
+}
+
+impl Remark {
+    fn draw(&self, props: &Props) -> Html {
+        let Some(badge) = self.badge else { return self.text.clone().into() };
+        html! { <><span class={classes!("board-badge", props.awaits_badge.then_some("is-vacant"))}>{ badge }</span>{ format!(" {}", self.text) }</> }
+    }
+}
+
+/// The file's badge or the server's role, and these notes.
+fn remark(Props { row, roles, .. }: &Props, cell: &Cell, notes: &[Option<&str>]) -> Option<Remark> {
     let notes = notes.iter().flatten().copied().collect::<Vec<_>>().join(", ");
     match roles.filter(|_| row.exists() && row.protocol.has_leader()) {
-        Some(roles) if row.primary == Some(cell.server) => Some(html! {
-            <><span class={classes!("board-badge", awaits_badge.then_some("is-vacant"))}>{ roles.leader }</span>{ format!(" {notes}") }</>
-        }),
-        _ if !notes.is_empty() => Some(notes.into()),
-        roles => roles.map(|roles| cell.station.unwrap_or(roles.follower).into()),
+        Some(roles) if row.primary == Some(cell.server) => Some(Remark { badge: Some(roles.leader), text: notes }),
+        _ if !notes.is_empty() => Some(Remark { badge: None, text: notes }),
+        roles => roles.map(|roles| Remark { badge: None, text: cell.station.unwrap_or(roles.follower).to_owned() }),
     }
 }
 
 fn face(props: &Props, cell: &Cell) -> Face {
     let Props { row, names, request, .. } = props;
     let Cell { server, state, label, text, .. } = cell;
-    let without_copy = |class, note| Face::of(row, class, None, remark(props, cell, &[Some(note)]));
+    let without_copy =
+        |class, note| Face::of(row, class, None, remark(props, cell, &[Some(note)]).map(|remark| remark.draw(props)));
     match state {
         CellState::Free if request.is_some() => {
             Face::empty("is-free", &format!("Copy {} to {}", visible(&row.name), names.label(*server)))
@@ -69,7 +85,17 @@ fn face(props: &Props, cell: &Cell) -> Face {
                 (None, None) => preview(content, &row.recent),
             };
             let remark = remark(props, cell, &[label.as_deref().filter(|_| text.is_some()), flaw.map(flaw_label)]);
-            Face::of(row, if flaw.is_some() { "is-flawed" } else { "is-fresh" }, Some(content), remark)
+            // A screen reader gets the remark first. Otherwise a file's text would sound like the copy's state.
+            let notes = remark.iter().flat_map(|remark| remark.badge.into_iter().chain([remark.text.as_str()]));
+            let spoken: Vec<&str> = notes.filter(|note| !note.is_empty()).chain(["contents: "]).collect();
+            let content = html! {
+                <>
+                    <span class="unseen">{ spoken.join(", ") }</span>
+                    { cell_name(row) }{ content }
+                    if let Some(remark) = &remark { <small class="board-remark" aria-hidden="true">{ remark.draw(props) }</small> }
+                </>
+            };
+            Face { class: if flaw.is_some() { "is-flawed" } else { "is-fresh" }, content }
         }
     }
 }
@@ -162,7 +188,9 @@ fn backup_remark(row: &Row, can_restore: bool) -> Option<Html> {
 fn flaw_label(flaw: Flaw) -> &'static str {
     match flaw {
         Flaw::Corrupt => "corrupt",
+        Flaw::FailedChecksum => "✗ checksum failed",
         Flaw::Stale => "stale",
+        Flaw::NotApplied => "not applied",
         Flaw::Behind => "behind",
         Flaw::Unreachable => "offline",
         Flaw::NotInSync => "not in sync",

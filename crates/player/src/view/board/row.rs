@@ -121,6 +121,7 @@ fn tally(Props { row, names, .. }: &Props, in_trial: Option<TrialVerdict>) -> Ht
         html! { <small {class} data-testid={format!("tally-{}", visible(&row.name))}>{ text }</small> }
     };
     let tone = match row.status {
+        Status::Safe if row.corrupt_copies() > 0 => "risk",
         Status::Safe if row.unfinished_change().is_none() => "safe",
         Status::Unavailable if row.has_survived && row.holders.len() > 1 => "safe",
         Status::Safe | Status::BeingWritten | Status::Deleted => "quiet",
