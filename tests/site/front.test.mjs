@@ -70,6 +70,7 @@ test("the gallery and the examples of every protocol need no second program", as
   const page = await open();
   for (const [slug, part] of [["quorum-overlap", "server-S1"], ["erasure-any-two", "rebuilt-state"], ["raft-election", "log-S5"]]) {
     await navigate(page, "examples");
+    await page.getByRole("searchbox").fill(slug);
     await page.getByTestId(`example-${slug}`).locator("svg .server").first().waitFor();
     await page.getByTestId(`example-${slug}`).click();
     await page.getByTestId(part).waitFor();
@@ -88,18 +89,13 @@ test("the gallery and the examples of every protocol need no second program", as
   await close(other);
 });
 
-test("the gallery has an index by topic, and the run waits behind it", async () => {
+test("the run waits behind the gallery", async () => {
   const page = await open();
   const position = () => page.getByTestId("timeline").evaluate((input) => globalThis.probe.settled(() => input.valueAsNumber));
   await page.getByTestId("play").click();
   await navigate(page, "examples");
-  const topic = page.getByRole("navigation", { name: "Topics" }).getByRole("button").last();
-  await topic.waitFor();
+  await page.getByTestId("example-three-copies").waitFor();
   const before = await position();
-  await topic.click();
-  const heading = page.getByRole("heading", { name: await topic.textContent() });
-  const isShown = (element) => element.matches(":focus") && element.getRootNode().elementFromPoint(element.getBoundingClientRect().x + 4, element.getBoundingClientRect().y + 4) === element;
-  await until(() => heading.evaluate(isShown), "the topic's heading is in sight");
   await page.evaluate(async () => {
     for (let frame = 0; frame < 60; frame++) {
       await new Promise((resolve) => globalThis.requestAnimationFrame(resolve));
@@ -116,7 +112,7 @@ test("a run is kept behind the gallery", async () => {
   await page.getByTestId("button-S3").click();
   await says(page.getByTestId("server-S3"), /killed/);
   await navigate(page, "examples");
-  await page.getByTestId("example-raft-election").locator("svg .server").first().waitFor();
+  await page.getByTestId("example-split-brain").locator("svg .server").first().waitFor();
   await page.goBack();
   await says(page.getByTestId("server-S3"), /killed/);
   await close(page);
@@ -233,14 +229,37 @@ test("a file that is too big is refused with the limit", async () => {
   await close(page);
 });
 
+test("the gallery starts with ten cards, among them a backup and the website, and similar stories share one", async () => {
+  const page = await open();
+  await navigate(page, "examples");
+  await page.getByTestId("example-backup-and-restore").waitFor();
+  assert.equal(await page.locator(".gallery li").count(), 10);
+  await page.locator(".gallery li", { has: page.getByTestId("example-ack-none") }).getByTestId("example-by-hand").click();
+  await says(page.getByRole("heading", { level: 1 }), /Manual failover/);
+  await page.goBack();
+  await page.locator("[data-testid=example-by-hand]:focus").waitFor();
+  await page.getByRole("searchbox").fill("load balancer");
+  await page.getByTestId("example-website").click();
+  await page.getByTestId("visitors-page").waitFor();
+  await close(page);
+});
+
 test("the gallery has a thumbnail for each example, and incidents name their sources", async () => {
   const page = await open();
   await navigate(page, "examples");
   const examples = page.locator(".gallery li");
+  await examples.first().waitFor();
+  for (const topic of await page.locator(".gallery details").all()) {
+    await topic.locator("summary").press("Enter");
+    await topic.locator("li").first().waitFor();
+  }
   await until(async () => (await examples.filter({ has: page.locator("svg .server") }).count()) >= Math.max(50, await examples.count()), "the thumbnails are drawn");
   assert.equal(await examples.filter({ hasNot: page.locator("svg .server") }).count(), 0);
-  assert.equal(await examples.filter({ hasText: /Source: .+ Simplified: .+/ }).count(), 4);
+  assert.equal(await examples.filter({ hasText: /Source: .+ Simplified: .+/ }).count(), 2);
   await assertAccessible(page);
+  await page.getByRole("searchbox").fill("real incident");
+  await until(async () => (await examples.filter({ hasText: /Source: .+ Simplified: .+/ }).count()) === 4, "each incident has its card");
+  await page.getByRole("searchbox").fill("");
   await page.getByTestId("example-github-2018").click();
   await hasSaid(page.getByTestId("caption"), /GitHub/);
   await page.getByTestId("about").click();
@@ -273,7 +292,7 @@ test("a shared link replays the run, and both snippets show it in another page",
 
 test("older addresses open the lab, a reload stays there, and Back returns to the front page", async () => {
   const page = await open();
-  const isLab = () => page.getByTestId("scenario").waitFor();
+  const isLab = () => page.getByTestId("runs").waitFor();
   await page.evaluate(() => void (location.hash = "#/course"));
   await page.getByTestId("course").and(page.locator("#app *")).waitFor();
   await page.goBack();
@@ -287,7 +306,9 @@ test("older addresses open the lab, a reload stays there, and Back returns to th
   await page.goto(address + link);
   await isLab();
   // The lab takes the link out of the address when another scenario is chosen.
-  await page.getByTestId("scenario").selectOption("chain");
+  await page.getByTestId("runs").click();
+  await page.locator("details:has([data-testid=example-chain]) summary").click();
+  await page.getByTestId("example-chain").click();
   await until(() => page.url() === address, "the address is bare");
   await page.reload();
   await isLab();

@@ -59,7 +59,7 @@ test("the front page plays without any part, and a click waits visibly for its o
   await page.getByTestId("loading").getByRole("progressbar").waitFor();
   await assertAccessible(page);
   await failAndRetry(site, page);
-  await page.getByTestId("example-chain").waitFor();
+  await page.getByTestId("example-three-copies").waitFor();
   assert.deepEqual([...new Set(site.named())], ["stories"]);
   await navigate(page, "open-database");
   await page.getByLabel("synchronous_commit").waitFor();

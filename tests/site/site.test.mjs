@@ -56,7 +56,7 @@ test("on a phone the menu works by keyboard and leads through the site, Back ret
 test("a search leads to a story, which keeps the focus, names its lesson and shares a link with its preview", async () => {
   const page = await visit(`${address}#/examples`, { width: 1366, height: 768 });
   await page.getByRole("searchbox").fill("raft random timeouts");
-  await page.getByTestId("example-chain").waitFor({ state: "hidden" });
+  await page.getByTestId("example-three-copies").waitFor({ state: "hidden" });
   await page.getByTestId("example-raft-split-vote").press("Enter");
   await hasFocus(page.getByRole("heading", { level: 1 }));
   assert.equal(await page.getByTestId("to-lesson").getAttribute("href"), "?lab#/course/raft-elections");

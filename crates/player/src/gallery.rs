@@ -5,6 +5,9 @@ use std::sync::LazyLock;
 use replicarium_scenario::embedding::from_toml;
 use serde::Deserialize;
 
+/// The one example that is a guide, and not a story.
+pub(crate) const WEBSITE: &str = "website";
+
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Gallery {
@@ -14,7 +17,16 @@ pub(crate) struct Gallery {
     pub(crate) topics: Vec<GalleryTopic>,
     #[serde(rename = "incident")]
     incidents: Vec<Incident>,
+    similar: Vec<Similar>,
     keywords: Vec<Keywords>,
+}
+
+/// Stories that share the card of another.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Similar {
+    card: String,
+    scenarios: Vec<String>,
 }
 
 /// Words that people search for, which the texts of these scenarios don't have.
@@ -45,10 +57,25 @@ pub(crate) static GALLERY: LazyLock<Gallery> =
     LazyLock::new(|| from_toml(include_str!("gallery.toml")).unwrap_or_default());
 
 impl Gallery {
-    /// The example after this one.
+    /// The story on the card after this story's card.
     pub(crate) fn after(&self, slug: &str) -> Option<&str> {
-        let mut all = self.topics.iter().flat_map(|topic| &topic.scenarios);
-        all.find(|known| *known == slug).and(all.next()).map(String::as_str)
+        let mut cards = self.cards().filter(|card| *card != WEBSITE);
+        cards.find(|card| self.on_card(card).any(|known| known == slug)).and(cards.next())
+    }
+
+    fn cards(&self) -> impl Iterator<Item = &str> {
+        self.topics.iter().flat_map(|topic| &topic.scenarios).map(String::as_str)
+    }
+
+    /// A card's own example, and then those that share it.
+    pub(crate) fn on_card<'a>(&'a self, card: &'a str) -> impl Iterator<Item = &'a str> {
+        let similar = self.similar.iter().filter(move |one| one.card == card).flat_map(|one| &one.scenarios);
+        std::iter::once(card).chain(similar.map(String::as_str))
+    }
+
+    #[cfg(test)]
+    pub(crate) fn stories(&self) -> impl Iterator<Item = &str> {
+        self.cards().flat_map(|card| self.on_card(card)).filter(|slug| *slug != WEBSITE)
     }
 
     pub(crate) fn keywords(&self, slug: &str) -> impl Iterator<Item = &str> {
@@ -67,14 +94,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_built_in_scenario_is_in_one_topic_or_unlisted() {
-        let mut shown: Vec<&str> = GALLERY
-            .topics
-            .iter()
-            .flat_map(|topic| &topic.scenarios)
-            .chain(&GALLERY.unlisted)
-            .map(String::as_str)
-            .collect();
+    fn every_built_in_scenario_is_on_one_card_or_unlisted() {
+        let mut shown: Vec<&str> = GALLERY.stories().chain(GALLERY.unlisted.iter().map(String::as_str)).collect();
         let mut built_in: Vec<&str> = Scenario::listed().iter().map(|(slug, _)| *slug).collect();
         shown.sort_unstable();
         built_in.sort_unstable();
@@ -84,13 +105,21 @@ mod tests {
     #[test]
     fn keywords_name_only_listed_scenarios() {
         for slug in GALLERY.keywords.iter().flat_map(|one| &one.scenarios) {
-            assert!(GALLERY.topics.iter().any(|topic| topic.scenarios.contains(slug)), "{slug}");
+            assert!(slug == WEBSITE || GALLERY.stories().any(|story| story == slug), "{slug}");
         }
     }
 
     #[test]
+    fn the_next_example_is_a_story_on_another_card() {
+        assert_eq!(GALLERY.after("backup-and-restore"), Some("active-standby"));
+        assert_eq!([GALLERY.after("ack-none"), GALLERY.after("semi-sync")], [Some("read-spread"); 2]);
+        assert_eq!([GALLERY.after("gitlab-2017"), GALLERY.after("one-copy")], [None; 2]);
+    }
+
+    #[test]
     fn every_real_incident_has_a_source_and_says_what_is_simplified() {
-        for slug in &GALLERY.topics.last().unwrap().scenarios {
+        let last_topic = GALLERY.topics.last().unwrap().scenarios.iter();
+        for slug in last_topic.chain(GALLERY.incidents.iter().map(|incident| &incident.scenario)) {
             let incident = GALLERY.incident(slug).unwrap();
             assert!(incident.url.starts_with("https://") && !incident.simplified.is_empty(), "{slug}");
         }

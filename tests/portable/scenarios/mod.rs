@@ -188,7 +188,8 @@ fn an_override_replaces_the_files_setting_and_errors_name_it() {
 }
 
 /// For each scenario, overrides that remove the premise of its lesson, so that an expectation fails.
-const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 69] = [
+const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 70] = [
+    ("backup-and-restore", &[("backups[1].log_archive", "100 ms")]),
     ("mysql-silent-fallback", &[("system.rpl_semi_sync_source_timeout", "4294967295")]),
     ("mongodb-arbiter", &[("system.members", "3"), ("system.arbiters", "0")]),
     ("updates-and-acks", &[("cluster.servers", "1")]),

@@ -8,7 +8,7 @@ use replicarium_stage::scene::Detail;
 
 /// The built-in stories that are only about files and their copies. Saying so in their files would change their links.
 pub(super) const TABLE_STORIES: [&str; 7] =
-    ["one-copy", "three-copies", "updates-and-acks", "rot-unseen", "rot-caught", "scrub", "gitlab-2017"];
+    ["one-copy", "three-copies", "updates-and-acks", "rot-unseen", "rot-caught", "scrub", "backup-and-restore"];
 
 pub(crate) fn is_table_story(slug: &str) -> bool {
     TABLE_STORIES.contains(&slug)
@@ -27,12 +27,16 @@ pub fn needs_stage(session: &Session) -> bool {
             Command::CutLink { .. } | Command::CutOneWay { .. } | Command::SetLink { .. } | Command::Partition { .. }
         )
     };
+    if scenario.plan.iter().any(|timed| is_about_links(&timed.command)) {
+        return true;
+    }
+    if replicarium_stage::scene::is_service(&session.view()) {
+        return false;
+    }
     let detail = Detail::for_story(session);
     session.description().layout() != Layout::Fan
-        || replicarium_stage::scene::is_service(&session.view())
         || detail.zones
         || detail.coordinator
         || scenario.settings.clients.len() > 1
         || session.presentation().show.iter().any(|part| *part != StagePart::Contents)
-        || scenario.plan.iter().any(|timed| is_about_links(&timed.command))
 }

@@ -39,7 +39,7 @@ fn statuses(run: &Run) -> Vec<ServerStatus> {
 }
 
 fn gallery() -> impl Iterator<Item = &'static Arc<Scenario>> {
-    GALLERY.topics.iter().flat_map(|topic| &topic.scenarios).map(|slug| Scenario::by_slug(slug).unwrap())
+    GALLERY.stories().map(|slug| Scenario::by_slug(slug).unwrap())
 }
 
 #[test]

@@ -93,6 +93,7 @@ files![
     "sites-last-ticket",
     "hash-ring",
     "free-play",
+    "backup-and-restore",
 ];
 
 /// The slugs and texts that are current, or those that are not.

@@ -1,5 +1,6 @@
 //! The page of examples, and what a story's toolbar says about one of them.
 
+mod example;
 mod lesson_link;
 mod page;
 mod search;

@@ -1,19 +1,18 @@
 //! Finds examples by the words of their texts, and keeps the search in the address.
 
-use replicarium_scenario::Scenario;
-
 use super::ROUTE;
+use super::example::Example;
 use crate::gallery::GALLERY;
 
 /// Whether each word of the query starts a word about this example.
-pub(super) fn matches(query: &str, topic: &str, scenario: &Scenario) -> bool {
-    let source = GALLERY.incident(&scenario.slug).map_or("", |incident| &incident.source);
-    let texts = [topic, source, &scenario.slug, &scenario.title, &scenario.teaches, &scenario.story];
+pub(super) fn matches(query: &str, topic: &str, example: Example) -> bool {
+    let source = GALLERY.incident(example.slug).map_or("", |incident| &incident.source);
+    let texts = [topic, source, example.slug, example.title, example.teaches, example.story];
     let starts =
         |word: &str, wanted: &str| word.get(..wanted.len()).is_some_and(|start| start.eq_ignore_ascii_case(wanted));
     words(query).all(|wanted| {
         let singular = wanted.strip_suffix('s').filter(|rest| rest.len() > 2).unwrap_or(wanted);
-        texts.into_iter().chain(GALLERY.keywords(&scenario.slug)).flat_map(words).any(|word| starts(word, singular))
+        texts.into_iter().chain(GALLERY.keywords(example.slug)).flat_map(words).any(|word| starts(word, singular))
     })
 }
 
@@ -37,7 +36,7 @@ mod tests {
 
     #[test]
     fn every_word_must_start_a_word_in_any_case_and_order() {
-        let finds = |query| matches(query, "Consensus", Scenario::by_slug("raft-election").unwrap());
+        let finds = |query| matches(query, "Consensus", Example::of("raft-election").unwrap());
         for query in ["", " ", "LEADER raft", "elect", "elections", "consensus", "raft-election"] {
             assert!(finds(query), "{query}");
         }
@@ -53,10 +52,12 @@ mod tests {
             ("cassandra", "quorum-overlap"),
             ("etcd", "raft-election"),
             ("backups", "gitlab-2017"),
+            ("backup", "backup-and-restore"),
+            ("load balancer", "website"),
             ("RAID", "erasure-any-two"),
             ("eventual consistency", "sites-counter"),
         ] {
-            let finds = |slug| matches(query, "", Scenario::by_slug(slug).unwrap());
+            let finds = |slug| matches(query, "", Example::of(slug).unwrap());
             assert!(finds(slug) && !finds("lossy-links"), "{query}");
         }
     }

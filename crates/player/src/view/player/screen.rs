@@ -8,7 +8,7 @@ use crate::board::request::Request;
 use crate::parts::Part;
 use crate::player::Player;
 use crate::player::message::{Control, Message};
-use crate::table::Table;
+use crate::table::{Table, is_table_story};
 use crate::view::board::{self, BackupRequest};
 use crate::view::loading;
 use crate::view::shared_run::SharedRun;
@@ -70,6 +70,9 @@ impl Screen<'_> {
 
     pub(super) fn table(&self, table: &Table, is_free_play: bool) -> Html {
         let backup = is_free_play.then_some(&self.callbacks.backup);
+        // The story of a backup has that column's buttons, but nothing else of free play.
+        let is_example =
+            self.player.mode().story().is_some_and(|story| is_table_story(&story.run().session().scenario().slug));
         board::draw(
             table,
             &self.nodes.board,
@@ -77,8 +80,8 @@ impl Screen<'_> {
                 request: Some(&self.callbacks.request),
                 backup,
                 services: self.services,
-                adds_website: is_free_play,
-                sets_write_rules: is_free_play,
+                adds_website: is_free_play && !is_example,
+                sets_write_rules: is_free_play && !is_example,
                 ..board::Controls::default()
             },
         )
