@@ -1,13 +1,15 @@
 //! The one next step that the caption suggests. It is always something that can be done now, with a button in sight.
 
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ServerId, Time};
-use replicarium_engine::world::{Command, ServerStatus, ServerView};
+use replicarium_engine::world::{Command, CopyView, ServerStatus, ServerView};
 
-use super::remedy;
+use super::remedy::{self, Remedy};
 use crate::action::{Action, Button, SERVERS_LIMIT, is_service};
+use crate::board::origin::has_workload;
 use crate::run::Run;
-use crate::story::{Topic, has_siblings, live_copies};
+use crate::story::{Topic, better_backup, has_siblings, live_copies};
 use replicarium_stage::scene::Topology;
 use replicarium_stage::scene::rebuilt::Reading;
 
@@ -45,8 +47,8 @@ pub(crate) fn suggest(run: &Run, buttons: &[Button]) -> Option<Suggestion> {
     if session.is_restoring() {
         return None;
     }
-    if let Some(restore) = adviser.restore() {
-        return Some(restore);
+    if let Some(recovery) = adviser.restore().or_else(|| adviser.promotion()) {
+        return Some(recovery);
     }
     if run.scene().protocol.waits_for_quorums() && !is_service(run.view()) {
         return adviser.for_featured_file();
@@ -118,6 +120,9 @@ impl Adviser<'_> {
             _ if is_service(view) => "does the service survive?",
             _ if self.run.scene().topology == Topology::Ring => "who takes over?",
             0 => return self.write("Write a file, and watch where its copies go."),
+            _ if self.run.scene().requests.is_some() && has_workload(self.run.session()) => {
+                "can the others handle the load?"
+            }
             1 => "does the file survive?",
             _ => "which files survive?",
         };
@@ -156,7 +161,7 @@ impl Adviser<'_> {
             view.ledger.rows.iter().filter(|row| !row.verdict.is_intact() && live_copies(row, view).is_empty());
         if is_tried
             || !self.buttons.contains(&Button::Restore)
-            || !gone.any(|row| session.restorable(row.file).is_some())
+            || !gone.any(|row| better_backup(row, session).is_some())
         {
             return None;
         }
@@ -170,6 +175,15 @@ impl Adviser<'_> {
                 self.offer(Button::Restore, NextPress::Act(Action::Restore), "Restore the backup: what comes back?")
             }
         }
+    }
+
+    /// Where failover is manual, a visitor who has stopped the primary is the operator.
+    fn promotion(&self) -> Option<Suggestion> {
+        let session = self.run.session();
+        session.commands()[..session.given()].iter().find(|timed| timed.command.is_fault())?;
+        let Remedy { reason, label, command } = remedy::promotion(self.run.view())?;
+        let text = session.named(format!("{reason} {label}."));
+        Some(Suggestion { text, step: NextPress::Act(Action::Give(command)) })
     }
 
     /// Suggests how to revive a cluster that can't recover by itself.
@@ -273,7 +287,10 @@ impl Adviser<'_> {
         let Some(last_fault) = given.iter().rposition(|timed| timed.command.is_fault()) else {
             return self.first_failure();
         };
-        let has_data = view.ledger.rows.iter().any(|row| !live_copies(row, view).is_empty());
+        // After a lost write, the cluster continues with the stale copies.
+        let is_stale = |copy: &CopyView| copy.health == CopyHealth::Stale;
+        let has_data = view.ledger.rows.iter().any(|row| !live_copies(row, view).is_empty())
+            || self.running().flat_map(|server| &server.copies).any(is_stale);
         if !self.has_leader() || (!has_data && !is_service(view)) {
             return self.revive();
         }

@@ -30,6 +30,11 @@ impl Run {
             // Two writes that a visitor makes one after the other would otherwise be concurrent even without a fault.
             self.session.advance(self.session.now() + BETWEEN_WRITES);
         }
+        // The narrator would take what the script sets up at this very moment for the visitor's action.
+        let has_set_up = self.session.scenario().plan.first().is_some_and(|timed| timed.at == Time::ZERO);
+        if has_set_up && self.session.now() == self.session.start() && self.narrator.number() == 0 {
+            self.session.advance(self.session.now() + Span::from_micros(1));
+        }
         let operation = self.apply_all(end.into_iter().chain([command]))?;
         // The second of two writes at once is meant to be seen waiting.
         let is_second = self.awaited.is_some_and(|write| write.elapsed_ms == 0.0);

@@ -35,7 +35,7 @@ pub(crate) use narrator::{Narrator, QUIET};
 pub use outcome::outcome;
 pub(crate) use sentences::caption;
 pub(crate) use sites::has_siblings;
-pub(crate) use survival::live_copies;
+pub(crate) use survival::{better_backup, live_copies};
 pub(crate) use words::{client_name, in_plain_words, list, short_name};
 
 /// How a part of a caption is emphasized.

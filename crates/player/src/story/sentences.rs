@@ -141,7 +141,7 @@ impl Writer<'_> {
                 let client = self.client(request.client);
                 let file = self.file(request.file);
                 let versions = answers::Versions { found, acknowledged };
-                answers::read(&mut self.caption, (&client, &file), request, versions, is_corrupt);
+                answers::read(&mut self.caption, self.view, (&client, &file), request, versions, is_corrupt);
             }
             Beat::Served { by: Some(server), .. } => self.say(&format!("{server} has answered the call.")),
             Beat::Served { by: None, .. } => self.say("The service has answered the call."),
@@ -165,6 +165,7 @@ impl Writer<'_> {
             Beat::Takeover(server, group, epoch) => self.takeover(server, group, epoch),
             // These occur only where `consensus`, `quorums` or `shards` has the words.
             Beat::Campaign(_) | Beat::Resigned(..) | Beat::Stored { .. } => {}
+            Beat::NoCandidate if is_service(self.view) => self.survival(summary),
             Beat::NoCandidate => {
                 self.say("No server can take over yet. The coordinator hasn't heard from enough up-to-date servers.");
             }

@@ -1,9 +1,9 @@
 //! The sentences about what is left of the files and services. They come from the ledger as it is now.
 
-use replicarium_engine::check::{self, CopyHealth};
+use replicarium_engine::check::{self, CopyHealth, LostWrite};
 use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Duty, EventKind, OperationKind, ServerStatus, View};
+use replicarium_engine::world::{Duty, EventKind, OperationKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 use replicarium_stage::scene::loss;
 
@@ -133,12 +133,21 @@ fn has_never_moved(id: FileId, session: &Session) -> bool {
     session.describe(id).is_some_and(|file| !file.protocol.has_leader() || file.wanted.is_some() && !was_placed)
 }
 
+/// What a backup has of a file, unless a server's disk has an intact copy that is at least as new.
+pub(crate) fn better_backup(row: &LedgerRow, session: &Session) -> Option<check::Claim> {
+    let claim = session.restorable(row.file)?;
+    let check::Claim::Restorable { version, .. } = claim else { return None };
+    let intact = row.copies.iter().filter(|(_, health)| *health != CopyHealth::Corrupt);
+    let mut on_disks = intact.filter_map(|(server, _)| session.durable_copy(*server, row.file));
+    (!on_disks.any(|copy| copy.content.is_some() && copy.version >= version)).then_some(claim)
+}
+
 /// What a backup has of the first file that was deleted, or is lost and on no server.
 pub(super) fn restorable(caption: &mut Caption, session: &Session, view: &View) {
     let is_gone = |row: &&LedgerRow| {
         row.verdict == Verdict::Deleted || (!row.verdict.is_intact() && live_copies(row, view).is_empty())
     };
-    let found = view.ledger.rows.iter().filter(is_gone).find_map(|row| Some((row, session.restorable(row.file)?)));
+    let found = view.ledger.rows.iter().filter(is_gone).find_map(|row| Some((row, better_backup(row, session)?)));
     if let Some((row, claim @ check::Claim::Restorable { version, .. })) = found {
         caption.claim(Claim::Ledger(row.file, claim));
         caption.sentence(Tone::Good, &format!("A backup has {} {version}.", short_name(&row.name)));
@@ -175,7 +184,7 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
         return;
     }
     let has_room = caption.text().len() < SHORT_SENTENCE;
-    let is_held = lost.is_some_and(|lost| session.is_write_held(file, lost.operation));
+    let is_held = lost.is_some_and(|lost| is_still_held(session, file, &lost));
     caption
         .sentence(Tone::Bad, &format!("{write} {} lost", if is_held { "will be" } else { "is" }))
         .then(", although it was acknowledged.");
@@ -187,6 +196,16 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
         let [lacks, holders] = [lacks, holders].map(|claim| caption.claim(Claim::Ledger(file, claim.clone())));
         caption.say(&format!("{lacks} leads without it, so {holders} must discard it."));
     }
+}
+
+/// A running server that has discarded a write no longer counts, although its disk takes a moment to follow.
+fn is_still_held(session: &Session, file: FileId, lost: &LostWrite) -> bool {
+    let has_discarded = |server: &ServerView| {
+        server.status == ServerStatus::Up
+            && server.copies.iter().any(|copy| copy.file == file && copy.version < lost.version)
+    };
+    let holds = |server: &ServerView| session.holds_write(server.id, file, lost.operation) && !has_discarded(server);
+    session.is_write_held(file, lost.operation) && session.view().servers.iter().any(holds)
 }
 
 /// These files are unavailable, if there are any.

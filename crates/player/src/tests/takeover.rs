@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use rand_core::{Rng as _, SeedableRng as _};
 use replicarium_engine::sim::{Content, ServerId, Span};
-use replicarium_engine::world::{Command, FileRequest, Importance, Placement, ServerStatus, ServerView};
+use replicarium_engine::world::{Command, FileRequest, Importance, Placement, Role, ServerStatus, ServerView};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_stage::scene::Topology;
 
 use super::{FRAME_MS, Visit};
-use crate::action::{Action, is_service};
-use crate::advice::stage::OPENING;
+use crate::action::{Action, Button, is_service};
+use crate::advice::stage::{NextPress, OPENING, Suggestion, suggest};
 use crate::gallery::GALLERY;
 use crate::story::takeover_time;
 use crate::walkthrough::Walkthrough;
@@ -80,8 +80,7 @@ fn without_later_script(session: &Session) -> Session {
 #[test]
 #[ignore = "slow"]
 fn no_scripted_command_follows_the_first_action_and_each_action_is_answered_in_time() {
-    let stories = GALLERY.topics.iter().flat_map(|topic| &topic.scenarios).map(String::as_str);
-    for (seed, slug) in (0..).zip([OPENING; 20].into_iter().chain(stories)) {
+    for (seed, slug) in (0..).zip([OPENING; 20].into_iter().chain(GALLERY.stories())) {
         let mut random = rand_pcg::Pcg32::seed_from_u64(seed);
         let mut below = |limit: usize| random.next_u32() as usize % limit;
         let mut visit = Visit::new(slug);
@@ -222,4 +221,54 @@ fn undo_and_a_seek_to_before_the_action_bring_the_script_back() {
     visit.run.undo();
     visit.run.seek(untouched.now());
     assert_eq!(visit.run.session().trace_hash(), untouched.trace_hash());
+}
+
+/// A visit that has left a story at the step with this number.
+fn at_step(slug: &str, number: usize) -> Visit {
+    let mut visit = Visit::new(slug);
+    let mut story = Walkthrough::of(visit.run.session()).unwrap().unwrap();
+    story.go_to(&mut visit.run, number - 1, false);
+    story.leave(&mut visit.run);
+    visit
+}
+
+fn suggestion(visit: &Visit) -> Suggestion {
+    suggest(&visit.run, &[Button::Kill, Button::Restore, Button::Write]).expect("there is a suggestion")
+}
+
+#[test]
+fn a_backup_is_suggested_only_if_no_server_has_a_newer_copy() {
+    let mut visit = at_step("gitlab-2017", 3);
+    visit.take_over(Action::Kill(ServerId(1)));
+    visit.watch_to_the_end();
+    let Suggestion { text, step: NextPress::Act(action) } = suggestion(&visit) else { panic!("it is no action") };
+    assert!(text.ends_with("Promote db2.") && !visit.has_seen("A backup has"), "{text}\n{}", visit.transcript());
+    visit.take_over(action);
+    visit.watch_to_the_end();
+    let db2 = &visit.run.view().servers[1];
+    assert_eq!((db2.role, db2.copies[0].content.bytes()), (Role::Primary, &b"Projects as of 19:00\n"[..]));
+    assert!(suggestion(&visit).text.starts_with("Write a file"));
+
+    visit.take_over(Action::Kill(ServerId(2)));
+    visit.watch_to_the_end();
+    assert!(suggestion(&visit).text.contains("restore the backup"));
+}
+
+#[test]
+fn the_narration_of_a_service_or_a_workload_is_about_that() {
+    let mut visit = at_step("active-active", 3);
+    visit.take_over(Action::Kill(ServerId(2)));
+    visit.watch_to_the_end();
+    assert!(visit.has_seen("The service is down") && !visit.has_seen("up-to-date"), "{}", visit.transcript());
+
+    let mut visit = at_step("read-spread", 2);
+    visit.watch_to_the_end();
+    assert_eq!(suggestion(&visit).text, "Kill S1: can the others handle the load?");
+}
+
+#[test]
+fn an_action_at_the_first_step_is_narrated_instead_of_what_the_story_sets_up() {
+    let mut visit = at_step("stale-reads", 1);
+    visit.take_over(write("mine.txt", "Mine"));
+    assert!(visit.run.caption().text().contains("“Mine”"), "{}", visit.transcript());
 }

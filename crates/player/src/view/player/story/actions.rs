@@ -1,6 +1,7 @@
 //! The buttons and the tally of copies below the stage, while the narrator has the run.
 
 use replicarium_engine::replication::Property;
+use replicarium_engine::world::Command;
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::scene::Topology;
 use web_sys::HtmlSelectElement;
@@ -60,6 +61,7 @@ impl Actions<'_> {
                     if has(Button::Add) && !is_table && run.scene().topology != Topology::Pair {
                         if view.servers.len() < SERVERS_LIMIT { { act("Add a server", Action::AddServer) } } else { { screen.button(Control::new("add", "Add a server", no_room()), false) } }
                     }
+                    { self.promotion() }
                     if has(Button::Restore) { { act("Restore", Action::Restore) } }
                     if has(Button::Split) && view.servers.len() > 1 {
                         if view.links.iter().any(|link| link.cut) { { act("Restore the links", Action::Heal) } } else { { act("Partition", Action::Split) } }
@@ -76,6 +78,13 @@ impl Actions<'_> {
                 { transport::draw(screen, self.buttons, is_next(Button::Replay)) }
             </div>
         }
+    }
+
+    fn promotion(&self) -> Option<Html> {
+        let NextPress::Act(action @ Action::Give(Command::Promote { server })) = self.next? else { return None };
+        let label = format!("Promote {}", self.story.run().scene().names.label(*server));
+        let onclick = self.screen.sends(RunMessage::Act(action.clone()));
+        Some(html! { <button type="button" class="next" data-testid="promote" {onclick}>{ label }</button> })
     }
 
     fn write_twice(&self) -> Html {
