@@ -12,8 +12,9 @@ mod board;
 mod demo;
 mod free_play;
 mod gallery;
-mod history;
+pub mod history;
 pub mod moments;
+pub mod next_step;
 mod options;
 mod pace;
 #[path = "../../../tests/support/parallel.rs"]
@@ -35,6 +36,7 @@ mod tally;
 #[cfg(test)]
 mod tests;
 mod timeline;
+pub mod topics;
 mod undo;
 pub mod view;
 pub mod walkthrough;

@@ -30,8 +30,9 @@ pub fn all() -> Vec<Topic> {
     let mut rest: Vec<Example> = Scenario::listed().iter().map(|(slug, title)| Example { slug, title }).collect();
     let mut topics = Vec::new();
     for topic in &GALLERY.topics {
-        let take = |slug: &String| Some(rest.remove(rest.iter().position(|example| example.slug == slug)?));
-        topics.push(Topic { title: &topic.title, examples: topic.scenarios.iter().filter_map(take).collect() });
+        let slugs = topic.scenarios.iter().flat_map(|card| GALLERY.on_card(card));
+        let take = |slug: &str| Some(rest.remove(rest.iter().position(|example| example.slug == slug)?));
+        topics.push(Topic { title: &topic.title, examples: slugs.filter_map(take).collect() });
     }
     topics.push(Topic { title: "Other scenarios", examples: rest });
     topics

@@ -107,7 +107,7 @@ pub(super) fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
             Some(opened.lock_message("The command line"))
         }
         Act::Policy(PolicyAct::Open) if allowed.settings.is_empty() && !allowed.allows_command("policy") => {
-            Some(opened.lock_message("The policy editor"))
+            Some(opened.lock_message("Changing the settings"))
         }
         Act::Policy(PolicyAct::ToggleChaos) => opened.command_lock(&Command::EndChaos),
         Act::Policy(PolicyAct::Now(_)) => opened.command_lock(&Command::SetPolicy { changes: Vec::new() }),
@@ -132,7 +132,7 @@ pub(super) fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
             AnalysisAct::Audit | AnalysisAct::ShowHistory | AnalysisAct::Why(_) | AnalysisAct::SeekRemedy,
         )
         | Act::ShowTab(Tab::Audit) => opened.explanation_lock(),
-        Act::Share(_) | Act::Open(Dialog::Export) | Act::Export(ExportAct::Start(_)) => opened.sharing_lock(),
+        Act::Share(_) | Act::Export(ExportAct::Start(_)) => opened.sharing_lock(),
         Act::Compare(_) => {
             Some("Comparisons are only available in the lab. Leave the exercise to compare runs.".to_owned())
         }

@@ -332,9 +332,14 @@ impl Front {
             _ if self.examples.is_some() => "Examples",
             Some(scenario) => &scenario.title,
             None if address::is_route(&self.fragment) => database::TITLE,
-            None if self.fragment == WEBSITE_ROUTE => WEBSITE_TITLE,
+            None if self.fragment == WEBSITE_ROUTE || self.is_shared_website() => WEBSITE_TITLE,
             None => self.story_title.as_deref().unwrap_or(TAGLINE),
         }
+    }
+
+    fn is_shared_website(&self) -> bool {
+        let is_website = self.run.read(|player| player.mode().session().is_some_and(origin::is_website));
+        self.story_title.is_none() && is_website == Some(true)
     }
 
     fn examples_page(&self, ctx: &Context<Self>) -> Option<Html> {

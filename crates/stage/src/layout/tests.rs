@@ -93,6 +93,14 @@ fn a_zone_with_three_of_four_servers_is_drawn_once() {
 }
 
 #[test]
+fn the_lab_draws_the_zone_of_a_primary_and_its_replica_once() {
+    for servers in [4, 5] {
+        let input = in_lab(input(Topology::Fan, servers, 1, STAGES[4]), 2, 1);
+        assert_eq!(assert_clear(&Input { is_lab: true, ..input }).areas.len(), 2, "{servers}");
+    }
+}
+
+#[test]
 fn a_chain_of_five_is_a_line_on_a_laptop() {
     let layout = Layout::new(&input(Topology::Line, 5, 1, STAGES[4]));
     let centres: Vec<_> = layout.nodes[..5].iter().map(|node| node.rect.centre()).collect();

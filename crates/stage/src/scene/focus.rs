@@ -27,12 +27,15 @@ impl Focus {
     /// The scenario's file with the most servers. So that the picture holds still, another takes its place only once no
     /// disk has it.
     ///
-    /// None if the scenario has no adjustable file, or has one that the ring places.
+    /// None without an adjustable file, or if the scenario has one that the ring places.
     #[must_use]
     pub fn of(session: &Session) -> Option<Self> {
         let scenario = session.scenario();
         let is_sharded = scenario.files.iter().any(|(.., placement)| matches!(placement, Placement::Ring { .. }));
-        if is_sharded || !has_adjustable_files(scenario) {
+        let first = || session.describe(session.world().files().next()?);
+        let was_empty = scenario.files.is_empty() && scenario.plan.is_empty();
+        let is_adjustable = has_adjustable_files(scenario) || (was_empty && first()?.wanted.is_some());
+        if is_sharded || !is_adjustable {
             return None;
         }
         let is_written = |id: FileId| {
