@@ -45,7 +45,7 @@ const PROMISES: [Promise; 11] = {
         Promise { exercise: "within-a-budget", criterion: "disk", kinds: &[DiskLoss], faults: 1 },
         Promise { exercise: "within-a-budget", criterion: "power", kinds: &[PowerCut], faults: 1 },
         Promise { exercise: "through-the-storm", criterion: "kept", kinds: &[DiskLoss, Partition], faults: 2 },
-        Promise { exercise: "through-the-storm", criterion: "storms", kinds: &[Crash, Pause, Partition], faults: 2 },
+        Promise { exercise: "through-the-storm", criterion: "storms", kinds: &[Crash, Pause, Partition], faults: 6 },
         Promise { exercise: "through-the-storm", criterion: "restart", kinds: &[Crash], faults: 2 },
         Promise { exercise: "no-rotten-read", criterion: "kept", kinds: &[DiskLoss], faults: 1 },
         Promise { exercise: "size-the-quorums", criterion: "concurrent", kinds: &[], faults: 0 },

@@ -11,7 +11,7 @@ use super::peer::{Peer, Standing};
 use super::primary::{InFlight, Leadership};
 use super::{PrimaryReplica, RecordOut, WhenShort};
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{AckWhen, Acks, Answer, Note, OperationOptions, Waiting};
+use crate::replication::{AckWhen, Acks, Answer, Keeps, Note, OperationOptions, Protocol as _, Waiting};
 use crate::sim::{ServerId, Time};
 
 impl Leadership {
@@ -129,18 +129,19 @@ impl PrimaryReplica {
                 let has_it = |peer: &Peer| peer.matched_index >= leadership.inherited_index;
                 // If too few servers remain for the acks, it is enough that every possible next primary has them. That
                 // includes a leaving server, which can't leave until the acks arrive.
-                let all_have_it = || {
-                    let mut in_sync =
-                        leadership.peers.iter().filter(|(server, _)| self.membership.in_sync.contains(server));
-                    in_sync.all(|(server, peer)| has_it(peer) && self.has_same_disk(*server, peer))
-                };
                 leadership.inherited_index == 0
                     || self.counted_peers(leadership).filter(|peer| has_it(peer)).count() >= count
-                    || all_have_it()
+                    || self.all_in_sync_have(leadership, leadership.inherited_index)
             }
             Acks::None | Acks::All => true,
         };
         has_lease && !leadership.is_suspended && (is_settled || self.identity.control.serve_unconfirmed)
+    }
+
+    /// Whether every possible next primary has the log up to `index`.
+    fn all_in_sync_have(&self, leadership: &Leadership, index: u64) -> bool {
+        let mut in_sync = leadership.peers.iter().filter(|(server, _)| self.membership.in_sync.contains(server));
+        in_sync.all(|(server, peer)| peer.matched_index >= index && self.has_same_disk(*server, peer))
     }
 
     /// Whether the oldest update waits for more servers to be in sync.
@@ -187,6 +188,28 @@ impl PrimaryReplica {
         (is_enough && own_is_enough && self.has_in_sync(terms.in_sync_min)).then_some(acks)
     }
 
+    /// The same for a retried update, which may be from an earlier epoch.
+    ///
+    /// A fixed number of copies doesn't protect such an update if the primary of an epoch in between has logged another
+    /// one in its place, because that log would win the next election (figure 8 of the Raft paper). So the copies must
+    /// reach into this epoch or the one before it, unless every possible next primary has one.
+    pub(super) fn acks_for_retry(
+        &self,
+        leadership: &Leadership,
+        index: u64,
+        options: OperationOptions,
+    ) -> Option<usize> {
+        let acks = self.acks_if_enough(leadership, index, options)?;
+        let keeps = Self::promises(&self.identity.control, &self.identity.settings).keeps;
+        if !matches!(keeps, Keeps::LostDisks(_)) {
+            return Some(acks);
+        }
+        let is_recent = |index: &u64| self.store.position(*index).is_some_and(|at| at.epoch.next() >= self.epoch);
+        let recent = (index..=self.store.last().index).find(is_recent);
+        let wins_elections = recent.is_some_and(|recent| self.acks_if_enough(leadership, recent, options).is_some());
+        (wins_elections || self.all_in_sync_have(leadership, index)).then_some(acks)
+    }
+
     /// Answers retries of logged updates once they have enough acks. Being in the log does not mean being acknowledged.
     pub(super) fn answer_repeated(&mut self, out: &mut RecordOut) {
         if self.leadership.as_ref().is_none_or(|leadership| leadership.repeated.is_empty()) {
@@ -199,7 +222,7 @@ impl PrimaryReplica {
         for waiting in repeated {
             let index = waiting.update.position.index;
             let acks =
-                self.leadership.as_ref().and_then(|leadership| self.acks_if_enough(leadership, index, waiting.options));
+                self.leadership.as_ref().and_then(|leadership| self.acks_for_retry(leadership, index, waiting.options));
             if let Some(acks) = acks {
                 let InFlight { client, update, .. } = waiting;
                 let answer = Answer::Done { version: update.version };

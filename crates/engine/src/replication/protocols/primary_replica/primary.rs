@@ -148,7 +148,7 @@ impl PrimaryReplica {
             let has_acks = self
                 .leadership
                 .as_ref()
-                .and_then(|leadership| self.acks_if_enough(leadership, base_index, options))
+                .and_then(|leadership| self.acks_for_retry(leadership, base_index, options))
                 .is_some();
             if has_acks || broken(Mutation::AnswerRememberedEarly) {
                 out.answer(client, operation, Answer::Done { version });
