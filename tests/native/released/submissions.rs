@@ -102,6 +102,16 @@ fn an_assigned_submission_keeps_its_student_and_its_variant() {
 }
 
 #[test]
+fn an_exercise_of_version_2_is_graded_and_saved_again() {
+    let exercise = Exercise::parse("a.toml", &text("formats/exercise-2.toml")).expect("it opens");
+    let copy = exercise.student_copy().expect("it can be saved");
+    assert!(copy.contains("version = 2"), "{copy}");
+    let copy = Exercise::parse("a.toml", &copy).expect("the copy opens");
+    let graded = grade(&copy, &Submission::of(&exercise, exercise.solutions.first())).expect("it is graded");
+    assert!(graded.passed && graded.score == graded.maximum, "{graded:?}");
+}
+
+#[test]
 fn a_lesson_keeps_its_pauses_and_its_task() {
     let lesson = Exercise::parse("a.toml", &text("formats/lesson-with-task.toml")).expect("it opens");
     let plan = lesson.lesson_plan().expect("it has a plan");

@@ -202,7 +202,7 @@ impl Audit {
         }
     }
 
-    /// Starts an audit that adds no writes of its own before the faults, as the criteria of an exercise do.
+    /// Starts an audit that adds no writes of its own before the faults, as an exercise of version 1 does.
     #[must_use]
     pub fn idle_only(session: &Session, settings: AuditSettings) -> Self {
         Self::begin(session, settings, true)

@@ -170,11 +170,11 @@ pub struct SearchSettings {
     /// The file or service that clients use. By default, one of each group, up to three.
     pub file: Option<String>,
     /// Whether a search for a lost write tries the fewest disks that the contract allows, and ends with the audit's
-    /// experiments. By default it does. The criteria of exercises leave it off, so that earlier submissions keep their
+    /// experiments. By default it does. An exercise of version 1 leaves it off, so that its submissions keep their
     /// grades.
     pub runs_experiments: bool,
     /// Whether the last tenth of the schedules are loads, which have overlapping requests and faults on single messages.
-    /// By default they are, and criteria leave this off too. A protocol in JavaScript always gets only loads.
+    /// By default they are, except in such an exercise. A protocol in JavaScript always gets only loads.
     pub runs_loads: bool,
     /// Whether single faults get at most half of the schedules, so that a short search combines faults too. By default
     /// they are all tried first.
