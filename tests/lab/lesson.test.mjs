@@ -47,7 +47,12 @@ test("every lesson shows its verdicts without scrolling and its task can be solv
     await lab.until(() => document.querySelectorAll("[data-right]").length === 2, "both verdicts are there");
     assert.deepEqual(await lab.measure(clippedTexts, ".judged, .explain"), [], lesson.id);
     await lab.click("go-on", ...ask("solution", lesson.id).map((move) => `move-${move}`));
-    await lab.expect("moves", "data-solved", "true");
+    // A move may pause, so that the student causes its failure.
+    const resumeUntilSolved = () => {
+      document.querySelector("[data-testid=resume-move]")?.click();
+      return document.querySelector("[data-testid=moves]").dataset.solved === "true";
+    };
+    await lab.until(resumeUntilSolved, `${lesson.id} is solved`);
     assert.match(await lab.text("caption"), /^Solved\./);
   }
   await lab.click("finish");

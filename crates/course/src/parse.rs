@@ -401,7 +401,7 @@ fn check_parts(exercise: &Exercise) -> Result<(), Problem> {
                 return missing("criterion", "expected at least one [[criterion]]");
             }
             if exercise.allowed == Allowed::default() {
-                return missing("allow", "expected what the learner may do");
+                return missing("allow", "expected at least one action or setting for the learner");
             }
         }
         Kind::Diagnose | Kind::Order => {

@@ -84,7 +84,8 @@ impl Component for Startup {
             Message::Cancel => {
                 let (notice, is_error) = match &self.source {
                     RunSource::Kept(..) => (
-                        "This is the opening scenario. Open… still lists your previous run under “Your runs”.".to_owned(),
+                        "This is the opening scenario. Open… still lists your previous run under “Your runs”."
+                            .to_owned(),
                         false,
                     ),
                     RunSource::Link => {

@@ -86,6 +86,10 @@ fn on_key(act: &Callback<Act>, event: &KeyboardEvent, typing: &Typing) {
     if event.alt_key() || event.default_prevented() || dom::exists("dialog[open], main.lesson") {
         return;
     }
+    // The browser closes a popover, unless the key is taken.
+    if event.key() == "Escape" && dom::exists(":popover-open") {
+        return;
+    }
     let element = dom::focused();
     let focus = element.as_ref().map_or(Focus::Page, focus_of);
     let has_control = event.ctrl_key() || event.meta_key();

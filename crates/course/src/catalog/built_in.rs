@@ -85,6 +85,7 @@ pub const EARLIER_REVISIONS: &[(&str, &str)] = &texts![
     "revisions/1/get-a-stale-read",
     "revisions/1/how-long-it-waits",
     "revisions/1/is-it-linearizable",
+    "revisions/1/keep-the-website-up",
     "revisions/1/linearizability",
     "revisions/1/longest-log-wins",
     "revisions/1/lose-an-ok",

@@ -116,6 +116,9 @@ impl Rubric {
         let named = criteria.iter().filter(|one| self.of(id).counts_with.contains(&one.id));
         let titles: Vec<String> = named.map(|one| format!("“{}”", one.title)).collect();
         match titles.len() {
+            0 if criteria.iter().any(|one| one.already && one.id != id) => {
+                "once the criteria that fail at the start are met".to_owned()
+            }
             0 => "once the other criteria are met".to_owned(),
             _ => format!("together with {}", titles.join(" or ")),
         }

@@ -355,7 +355,7 @@ fn check_trials(exercise: &Exercise, findings: &mut Findings) {
     }
     for (number, trial) in (1..).zip(&exercise.wrong) {
         if trial.belief.as_ref().is_none_or(|belief| belief.trim().is_empty()) {
-            findings.add(format!("wrong[{number}].belief"), "expected the belief behind it");
+            findings.add(format!("wrong[{number}].belief"), "expected the mistaken belief that leads to this attempt");
         }
     }
 }

@@ -34,6 +34,7 @@ impl Summary {
             let key = contrast.key.as_str();
             let has_label = key != protocol::KEY && !key.contains('[');
             let label = if has_label { scenarios.iter().find_map(|scenario| rows::label(scenario, key)) } else { None };
+            let label = label.or_else(|| key.starts_with("backups").then(|| "the backups".to_owned()));
             contrast.key = label.unwrap_or_else(|| {
                 let name = scenarios.iter().find_map(|scenario| labels::entry_setting_name(scenario, key));
                 let plain = |key: &str| key.replace(['.', '_', '['], " ").replace(']', "");

@@ -20,11 +20,28 @@ impl Finding {
         let found = rounded(found);
         let is_run = |(run, _): &(&str, &str)| run.starts_with("In a rerun with") || *run == "In your own run";
         let (run, found) = found.split_once(": ").filter(is_run).unwrap_or(("", &found));
+        let found = &without_fault_count(found);
         let is_quoted = |end: usize| found[..end].rfind('“') > found[..end].rfind('”');
-        let end = found.match_indices(". ").map(|(end, _)| end + 1).find(|end| !is_quoted(*end));
+        let mut ends = found.match_indices(". ").map(|(end, _)| end + 1).filter(|end| !is_quoted(*end));
+        let end = ends.nth(usize::from(begins_with_outcome(found)));
         let (reason, rest) = found.split_at(end.unwrap_or(found.len()));
         let rerun = run.strip_prefix("In a rerun").map(|settings| format!(" This was a rerun{settings}."));
         Self { reason: reason.to_owned(), details: format!("{rest}{}", rerun.unwrap_or_default()).trim().to_owned() }
+    }
+}
+
+/// Whether the first sentence says only what happened, and leaves the reason to the second.
+fn begins_with_outcome(found: &str) -> bool {
+    found.starts_with("An acknowledged write to ") || found.starts_with("No files lost ")
+}
+
+/// The search counts its faults from those of the criterion, which the student doesn't see.
+fn without_fault_count(found: &str) -> String {
+    match found.split_once(", an acknowledged write to ") {
+        Some((count, rest)) if count.starts_with("With ") && count.trim_end_matches('s').ends_with(" fault") => {
+            format!("An acknowledged write to {rest}")
+        }
+        _ => found.to_owned(),
     }
 }
 
@@ -62,6 +79,12 @@ mod tests {
     }
 
     #[test]
+    fn a_loss_that_the_search_found_comes_with_its_cause() {
+        let found = Finding::of("With 2 further faults, an acknowledged write to a is lost. Only S1 had it. S1 died.");
+        assert_eq!(found.reason, "An acknowledged write to a is lost. Only S1 had it.");
+    }
+
+    #[test]
     fn a_result_names_a_write_by_its_text() {
         let exercise = Exercise::parse("lose-an-ok.toml", text_of("lose-an-ok").unwrap()).unwrap();
         let found = |trial| {
@@ -74,7 +97,7 @@ mod tests {
             Finding::of(&grade.criteria[0].found)
         };
         assert_eq!(found(exercise.solutions.first()).reason, "“Meet at 9” was lost.");
-        let survived = found(exercise.wrong.get(1)).details;
+        let survived = found(exercise.wrong.get(1)).reason;
         assert!(survived.ends_with("“Meet at 8” is on S2 and S3."), "{survived}");
     }
 }

@@ -77,6 +77,8 @@ fn current_run(form: &Form<'_>) -> Html {
             </ol>
             if commands.is_empty() && lab_run.scenario.overrides.is_empty() {
                 <p key="nothing">{ "You haven’t done anything in this run yet. Go to the lab, set up a situation, and press “Back to the editor” there." }</p>
+            } else if commands.is_empty() && form.editor.draft.kind() == Kind::Break {
+                <p key="nothing">{ "This run has no actions of yours, so it gives no solution. Go to the lab and cause the failure yourself, for example with a server’s Kill button. A variation’s actions belong to the scenario." }</p>
             }
             <div key="ways" class="ways">
                 if is_taken {

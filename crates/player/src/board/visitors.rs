@@ -198,12 +198,12 @@ impl Visitors {
                 let still_fails =
                     bars.iter().rev().take_while(|bar| !bar.is_in_outage).any(|bar| bar.answer == Answer::Failed);
                 match (still_fails, has_lost_calls) {
-                    (true, _) => summarize(&bars, calls),
+                    (true, _) => summarize(calls),
                     (_, true) => Summary::WasDown(length),
                     _ => Summary::WasSilent(length),
                 }
             }
-            _ => summarize(&bars, calls),
+            _ => summarize(calls),
         };
         let last =
             calls.iter().filter(|call| call.ended.is_some()).max_by_key(|call| call.ended.as_ref().map(|end| end.0));
@@ -221,16 +221,16 @@ impl Visitors {
     }
 }
 
-fn summarize(bars: &[Bar], calls: &[CallView]) -> Summary {
-    let ended: Vec<&Bar> = bars.iter().filter(|bar| bar.answer != Answer::Waiting).collect();
-    let failed = ended.iter().filter(|bar| bar.answer == Answer::Failed).count();
+fn summarize(calls: &[CallView]) -> Summary {
+    // The calls that began last and have ended are only the quick ones, such as refusals.
+    let mut ended: Vec<&CallView> = calls.iter().filter(|call| call.ended.is_some()).collect();
+    ended.sort_by_key(|call| call.ended.as_ref().map(|(at, _)| *at));
+    let latest = &ended[ended.len().saturating_sub(BARS - WAITING_BARS)..];
+    let failed = latest.iter().filter(|call| served_at(call).is_none()).count();
     if failed > 0 {
-        return Summary::SomeFail { failed, of: ended.len() };
+        return Summary::SomeFail { failed, of: latest.len() };
     }
-    // The calls that began last and have an answer are only the quick ones.
-    let mut answered: Vec<&CallView> = calls.iter().filter(|call| served_at(call).is_some()).collect();
-    answered.sort_by_key(|call| served_at(call));
-    let waits = || answered.iter().rev().take(LATEST).filter_map(|call| Some(served_at(call)?.since(call.started)));
+    let waits = || latest.iter().rev().take(LATEST).filter_map(|call| Some(served_at(call)?.since(call.started)));
     waits().min().zip(waits().max()).map_or(Summary::NoAnswerYet, |(least, most)| Summary::Wait { least, most })
 }
 

@@ -43,6 +43,7 @@ impl Player {
         let lacks_judge = self.context.options.history && self.environment.judge.is_none();
         if self.context.options.is_front && origin::suits(&session) {
             self.show_free_play(session, &opener);
+            self.context.report(Report::Ready);
         } else if !lacks_judge && let Some(narration) = self.environment.narration {
             self.show_story(session, opener, narration);
         } else {

@@ -85,7 +85,7 @@ pub(crate) fn begin(session: &Session, Order { kills, repeated }: Order, schedul
     // They write a file of their own, which the table doesn't have.
     settings.runs_loads = false;
     settings.limits_singles = true;
-    let phase = repeated.map_or_else(|| Phase::Killing(sets_of_servers(session, kills)), Phase::Repeating);
+    let phase = repeated.map_or_else(|| Phase::Checking(sets_of_servers(session, kills)), Phase::Repeating);
     Box::new(Work { session: session.clone(), settings, phase })
 }
 
@@ -101,6 +101,8 @@ fn sets_of_servers(session: &Session, most: usize) -> VecDeque<Vec<ServerId>> {
 }
 
 enum Phase {
+    /// Checks that the services work at all, before these sets of servers are killed.
+    Checking(VecDeque<Vec<ServerId>>),
     /// The simplest attack kills some servers at once. These sets are yet to be tried.
     Killing(VecDeque<Vec<ServerId>>),
     Searching(Box<Search>),
@@ -120,6 +122,13 @@ impl Attacker for Work {
     fn go_on(&mut self, has_time: &mut dyn FnMut() -> bool) -> Option<Finding> {
         let waiting = Finding::Progress(Progress { done: 0, total: 0 });
         Some(match std::mem::replace(&mut self.phase, Phase::Ended) {
+            Phase::Checking(sets) => self.present_trouble().map_or_else(
+                || {
+                    self.phase = Phase::Killing(sets);
+                    waiting
+                },
+                refusal,
+            ),
             Phase::Killing(mut sets) => match sets.pop_front() {
                 Some(servers) => {
                     self.phase = Phase::Killing(sets);
@@ -194,13 +203,19 @@ impl Work {
     /// What the kills have shown about the services, if none has stopped one.
     fn services_sentence(&self) -> String {
         let world = self.session.world();
-        match world.service_names().find(|name| world.lasting_service_trouble(name).is_some()) {
-            Some(name) => format!(" {} is in trouble even without an attack.", title(name)),
-            None => match world.service_names().map(noun).collect::<Vec<_>>()[..] {
-                [] => String::new(),
-                ref names => format!(" Those kills alone don't stop {}. {NOT_TRIED}", listed(names)),
-            },
+        match world.service_names().map(noun).collect::<Vec<_>>()[..] {
+            [] => String::new(),
+            ref names => format!(" Those kills alone don't stop {}. {NOT_TRIED}", listed(names)),
         }
+    }
+
+    /// A service that is already in trouble comes before any attack.
+    fn present_trouble(&self) -> Option<String> {
+        let world = self.session.world();
+        world.service_names().find_map(|name| {
+            let verdict = world.lasting_service_trouble(name)?.verdict;
+            Some(format!("{} is {verdict} even without an attack. Fix that first.", title(name)))
+        })
     }
 
     fn try_kills(&mut self, servers: &[ServerId]) -> Option<Finding> {

@@ -1,14 +1,16 @@
 //! The sentences about what is left of the files and services. They come from the ledger as it is now.
 
 use replicarium_engine::check::{self, CopyHealth, LostWrite};
-use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_engine::sim::{FileId, NodeId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Duty, EventKind, OperationKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 use replicarium_stage::scene::loss;
+use replicarium_stage::scene::partition::{CUT_OFF, partitions};
 
 use super::words::{list, short_name};
 use super::{Caption, Claim, Tone, takeover_time, write_names};
+use crate::website::WEBSITE;
 
 /// After more letters than this, a caption has no room for both a loss and its reason.
 const SHORT_SENTENCE: usize = 45;
@@ -297,15 +299,20 @@ fn nothing_acknowledged(caption: &mut Caption, view: &View) {
 
 fn services(caption: &mut Caption, view: &View) {
     let Some(service) = view.services.first() else { return };
+    let walls = partitions(view).into_iter().filter(|partition| partition.effect == CUT_OFF);
+    let cut_off: Vec<NodeId> = walls.flat_map(|partition| partition.side).collect();
     let on_duty = |duty: Duty| -> Vec<ServerId> {
-        service.instances.iter().filter(|instance| instance.duty == duty).map(|instance| instance.server).collect()
+        let servers = service.instances.iter().filter(|instance| instance.duty == duty).map(|instance| instance.server);
+        servers.filter(|server| !cut_off.contains(&NodeId::from(*server))).collect()
     };
+    let subject = if service.name == WEBSITE { "The website" } else { "The service" };
     let active = on_duty(Duty::Serves);
     let standby = on_duty(Duty::StandsBy);
     if active.is_empty() {
-        caption.sentence(Tone::Bad, "The service is down.");
+        caption.sentence(Tone::Bad, &format!("{subject} is down."));
     } else {
-        caption.sentence(Tone::Good, "The service is running").then(&format!(" on {}.", list(&active, 3, "servers")));
+        // That is no verdict, since it may be overloaded or lack its file.
+        caption.say(&format!("{subject} runs on {}.", list(&active, 3, "servers")));
     }
     if !standby.is_empty() {
         let verb = if standby.len() == 1 { "is" } else { "are" };

@@ -66,6 +66,10 @@ fn last_loss(session: &Session, board: &Board) -> Option<Rescue> {
 
 /// Whether the cluster has had the time to do all that it does by itself.
 pub(super) fn is_at_rest(session: &Session, view: &View) -> bool {
+    is_long_after_action(session) && view.operations.iter().all(|operation| operation.ended.is_some())
+}
+
+pub(super) fn is_long_after_action(session: &Session) -> bool {
     let last_action = session.commands()[..session.given()].last().map_or(session.start(), |timed| timed.at);
-    view.now >= last_action + AFTER_ACTION && view.operations.iter().all(|operation| operation.ended.is_some())
+    session.now() >= last_action + AFTER_ACTION
 }

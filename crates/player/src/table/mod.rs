@@ -193,17 +193,21 @@ impl Overview {
         Self { caption, table }
     }
 
-    /// Adds the marks of its services' single points of failure, unless a workload keeps changing the table.
-    /// They take trials, so pass the last overview of this run as `earlier`, if only time has passed.
+    /// Adds the marks of its services' single points of failure. They take trials, so pass the last overview of this run
+    /// as `earlier`, if only time has passed.
     #[must_use]
     pub fn with_marks(mut self, session: &Session, earlier: Option<&Self>) -> Self {
-        if self.table.monitor.is_some() && !has_workload(session) {
-            let earlier = earlier.and_then(|earlier| earlier.table.monitor.as_ref());
-            let is_at_rest = advice::is_at_rest(session, &view_without_traffic(session));
-            let monitor = self.table.monitor.take();
-            self.table.monitor =
-                monitor.map(|monitor| monitor.with_verdicts(session, &self.table.board, is_at_rest, earlier));
-        }
+        let Some(monitor) = self.table.monitor.take() else { return self };
+        let earlier = earlier.and_then(|earlier| earlier.table.monitor.as_ref());
+        let mut board = self.table.board.clone();
+        let is_at_rest = if has_workload(session) {
+            // Its writes keep changing the rows, but not where their copies are.
+            board.rows.clear();
+            advice::is_long_after_action(session)
+        } else {
+            advice::is_at_rest(session, &view_without_traffic(session))
+        };
+        self.table.monitor = Some(monitor.with_verdicts(session, &board, is_at_rest, earlier));
         self
     }
 

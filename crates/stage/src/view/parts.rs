@@ -46,7 +46,7 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, callouts: &[Callout], cont
         };
         match scene.rebuilt.as_ref().zip(layout.file_text) {
             Some(_) => {
-                let tag = Rect { x: node.rect.x - 8.0, y: node.rect.bottom() - 20.0, width: 46.0, height: 28.0 };
+                let tag = Rect { x: node.rect.x - 8.0, y: node.rect.bottom() - 26.0, width: 46.0, height: 28.0 };
                 let tag = controls
                     .has_menus
                     .then(|| element(Part::Node(node.id), classes!("client", "tag"), tag, controls, name));

@@ -80,7 +80,7 @@ impl Challenge {
             let next = if run.clock() < self.end(opened) {
                 next_step::sentence("Next moment")
             } else {
-                "It is the last moment.".to_owned()
+                "The run has ended.".to_owned()
             };
             html! { <p key={run.session().commands().len()}>{ format!("Paused at {at}. {next}") }</p> }
         })

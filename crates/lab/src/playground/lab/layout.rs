@@ -106,7 +106,7 @@ impl Lab {
         let tools = if self.diagram.is_shown() {
             self.diagram.view_legend(session)
         } else {
-            self.cluster.view_tools(snapshot, locks.clone(), act)
+            self.cluster.view_tools(session, snapshot, locks.clone(), act)
         };
         let class = classes!(
             "center",

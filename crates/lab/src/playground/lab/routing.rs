@@ -42,7 +42,8 @@ impl Lab {
         match &act {
             // A scenario without files has a service to call instead.
             Act::Open(Dialog::Write(draft)) if *draft == Draft::default() => {
-                service::only(view).map_or(act, |service| Act::Apply(Command::Call { service }))
+                service::in_place_of_files(self.runs.session(), view)
+                    .map_or(act, |service| Act::Apply(Command::Call { service }))
             }
             Act::OnServer(server, action) => Act::OnServer(*server, action.resolve(*server, view)),
             _ => act,

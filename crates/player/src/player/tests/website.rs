@@ -247,3 +247,18 @@ fn a_long_run_continues_with_the_same_design_and_files_and_can_be_undone() {
     }
     assert_eq!((visitor.service().wanted, visitor.row("mine.txt").holders.len()), (1, 3));
 }
+
+#[test]
+fn an_overload_is_counted_fairly_and_comes_before_any_attack() {
+    let mut visitor = without_guide();
+    visitor.press(visitor.service().with_traffic(MANY));
+    visitor
+        .wait_until(|visitor| visitor.session().now() > visitor.session().commands()[0].at + Span::from_millis(4_000));
+    // One instance serves 100 of 150 calls per second.
+    let Summary::SomeFail { failed, of } = visitor.visitors().summary else {
+        panic!("{:?}", visitor.visitors().summary)
+    };
+    assert!((of / 5..=of / 2).contains(&failed), "{failed} of {of}");
+    visitor.send(SearchMessage::Begin);
+    visitor.wait_until(|visitor| visitor.caption().contains("The website is overloaded even without an attack."));
+}

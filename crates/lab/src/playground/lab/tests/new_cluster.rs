@@ -8,14 +8,18 @@ use replicarium_engine::world::{Command, CopyCount};
 use replicarium_player::table::backup::BackupTask;
 use replicarium_session::Session;
 
-use crate::act::{Act, PlaybackAct};
+use crate::act::{Act, Dialog, Draft, PlaybackAct};
 use crate::design::{self, Design, Software};
 use crate::playground::lab::Lab;
 use crate::time::speed::DEFAULT_SPEED;
 
-fn with_a_file(keyword: &str) -> Lab {
+fn empty(keyword: &str) -> Lab {
     let design = Design { software: Software::from_keyword(keyword).unwrap(), servers: 3, zones: 3 };
-    let mut lab = Lab::with_session(Session::new(&Arc::new(design.scenario("Ann's \"shop\"").unwrap()), 61));
+    Lab::with_session(Session::new(&Arc::new(design.scenario("Ann's \"shop\"").unwrap()), 61))
+}
+
+fn with_a_file(keyword: &str) -> Lab {
+    let mut lab = empty(keyword);
     lab.send(Act::Store("a.txt".to_owned(), Content::new(b"Hello")));
     lab.play_for(2_000);
     lab
@@ -60,4 +64,18 @@ fn a_restore_does_not_wait_in_slow_motion() {
     }
     assert!(!lab.runs.session().world().is_restoring());
     assert_ne!(row(&lab).verdict, Verdict::LostAcknowledged);
+}
+
+#[test]
+fn a_file_can_be_written_after_a_website_is_added() {
+    let mut lab = empty("primary-replica");
+    lab.send(Act::Apply(Command::AddService {
+        service: "website".to_owned(),
+        instances: 1,
+        servers: Vec::new(),
+        options: Vec::new(),
+    }));
+    lab.play_for(500);
+    lab.send(Act::Open(Dialog::Write(Draft::default())));
+    assert!(matches!(lab.dialogs.current(), Some(Dialog::Write(_))));
 }
