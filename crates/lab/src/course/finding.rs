@@ -20,7 +20,8 @@ impl Finding {
         let found = rounded(found);
         let is_run = |(run, _): &(&str, &str)| run.starts_with("In a rerun with") || *run == "In your own run";
         let (run, found) = found.split_once(": ").filter(is_run).unwrap_or(("", &found));
-        let found = &without_fault_count(found);
+        // The criterion's title already states this goal.
+        let found = &without_fault_count(found).replace(" The goal is to lose one.", "");
         let is_quoted = |end: usize| found[..end].rfind('“') > found[..end].rfind('”');
         let mut ends = found.match_indices(". ").map(|(end, _)| end + 1).filter(|end| !is_quoted(*end));
         let end = ends.nth(usize::from(begins_with_outcome(found)));
