@@ -93,7 +93,7 @@ test("a failed design is shown its run in steps and is fixed", () => withLab(DES
 
 test("a criterion whose points are withheld has no tick, and the map names the lesson", () => withLab(DESKTOP, exercise("keep-the-website-up"), async (lab) => {
   await lab.click("hand-in");
-  await lab.expectText("grade", "– The design has no more servers");
+  await lab.expectText("grade", "– No design with fewer servers");
   assert.doesNotMatch(await lab.text("grade"), /✓/);
   await lab.click("course-map");
   await lab.expectText("challenge-keep-the-website-up", "Needs lesson 17: Sharing the load");

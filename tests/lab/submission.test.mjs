@@ -34,7 +34,9 @@ for (const isPractice of [true, false]) {
     await lab.click("hand-in");
     await lab.expect("grade", "data-passed", "false");
     assert.doesNotMatch(await lab.text("grade"), /Does S1 always send/, "the advice is among the details");
-    await lab.page.getByTestId("grade").getByText("Details").first().click();
+    for (const details of await lab.page.getByTestId("grade").getByText("Details").all()) {
+      await details.click();
+    }
     assert.equal((await lab.text("grade")).includes("Does S1 always send"), isPractice);
     await lab.page.goto(`${HOME}index.html?lab#/course/lose-an-ok`);
     await lab.find(sign);

@@ -124,7 +124,7 @@ test("an unreadable run of the tab is reported after a reload and kept", () => w
   const damage = (bytes) => (sessionStorage["replicarium-runs"] = `${location.hash.slice(1)}\n${btoa(String.fromCharCode(...bytes))}`);
   await lab.page.addInitScript(damage, DAMAGED_RUN);
   await lab.page.reload();
-  assert.match(await lab.text("toast"), /A saved run can't be opened.*You can find it under/s);
+  assert.match(await lab.text("toast"), /A saved run can't be opened.*lists it under “Your runs”/s);
   assertDamagedRun(await lab.download("toast-way"), "");
   await lab.click("runs");
   await lab.find("run-download");

@@ -127,10 +127,12 @@ test("the lab previews a written story, and its edited file opens again", async 
   await page.getByTestId("scenario-file").setInputFiles(file);
   await says(page.getByTestId("toast"), /five-voters/);
   await says(page.getByTestId("lab-steps"), /Edited/);
+  await page.getByTestId("more").click();
   await page.getByTestId("caption-open").click();
   await page.getByTestId("caption-text").fill("Added");
   await page.keyboard.press("Escape");
   await page.locator("dialog").waitFor({ state: "detached" });
+  await page.getByTestId("more").click();
   await page.getByTestId("caption-open").click();
   await page.getByTestId("demo-move-1").click();
   await says(page.getByTestId("demo-status"), /^Moved/);

@@ -162,7 +162,7 @@ test("each figure of the article shows what its text says", async () => {
   const steps = [
     [(one) => one.getByRole("button", { name: "Kill S1" }).click(), /thesis.txt is lost/],
     [(one) => one.getByRole("button", { name: "Kill S1" }).click(), /notes.txt survives on S2 and S3/],
-    [(one) => one.getByRole("button", { name: "Crash S1" }).click().then(() => toEnd(one)), /running on S2/],
+    [(one) => one.getByRole("button", { name: "Crash S1" }).click().then(() => toEnd(one)), /runs on S2/],
     [toEnd, /notes.txt has 3 copies/],
     [toEnd, /“Two orders” is lost, although it was acknowledged/],
     [toEnd, /reads “The old address”. This read is stale/],

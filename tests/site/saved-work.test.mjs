@@ -113,8 +113,8 @@ test("a story asks before it leaves the visitor's file behind, and the lab has t
   await page.getByTestId("leave-confirm").click();
   await page.getByTestId("step-count").waitFor();
   await page.goto(`${site.origin}/?lab`);
-  await page.getByRole("button", { name: "Your runs" }).click();
-  await page.getByRole("dialog").getByRole("button", { name: /^Open/ }).click();
+  await page.getByRole("button", { name: "Open…" }).click();
+  await page.locator(".kept-runs").getByRole("button", { name: /^Open/ }).click();
   await page.getByTestId("undo").waitFor();
   await page.getByText("mine.txt").first().waitFor({ state: "attached" });
   await close(page);
