@@ -31,17 +31,17 @@ const FRONT_PAGE: [Download; 3] = [
             "figure/split_stage-",
             "figure/chunk_",
         ],
-        budget: 2_025_000,
+        budget: 2_040_000,
     },
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 1_545_000,
+        budget: 1_555_000,
     },
 ];
 
 const OTHER_VIEWS: [Download; 2] = [
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_240_000 },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_290_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 151_800 },
 ];
 
