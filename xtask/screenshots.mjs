@@ -12,7 +12,7 @@ import { browser, newPage } from "./browser.mjs";
 
 const [site, folder, commandLine] = process.argv.slice(2);
 const MAX_BYTES = 60_000;
-const STILL_BYTES = 20_000;
+const STILL_BYTES = 24_000;
 /** The step at which each live figure of the manual has its still picture. */
 const STILLS = {
   "three-copies": 1,
