@@ -61,25 +61,27 @@ fn a_failed_retry_does_not_hide_that_a_server_logged_the_first_attempt() {
 /// copies its write to S3 and gets the client's retry. S2 then wins epoch 4, because its log ends in a later epoch.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_retry_is_not_acknowledged_while_a_later_log_can_replace_its_write() {
-    let session = played(
-        "until = '3 s'
-        clients = [{}, { attempt_time_out = '300 ms', attempts = 4, time_out = '2 s' }]
-        cluster.zones = ['A', 'B', 'C']
-        protocol.acks = 1
-        files = [{ name = 'a', text = 'one' }]
-        at = [
-            { time = '0 s', partition = { side = ['S1'] } },
-            { time = '1.01 s', partition = { side = ['S2'] } },
-            { time = '1.01 s', heal = ['client 1', 'S2'] },
-            { time = '1.01 s', write = { file = 'a', text = 'two' } },
-            { time = '1.125 s', heal_all = true },
-            { time = '1.125 s', partition = { side = ['S2'] } },
-            { time = '1.125 s', write = { file = 'a', text = 'three', client = 'client 2', via = 'S1' } },
-            { time = '1.475 s', partition = { side = ['S1'] } },
-            { time = '1.725 s', heal_all = true },
-        ]
-        expect = [{ file = 'a', verdict = 'safe' }]",
-    );
-    let promotions = session.events().incidents().iter().filter(|event| super::is_promotion(&event.kind));
-    assert!(promotions.filter(|event| event.at > session.start()).count() >= 3);
+    for setting in ["ack_when = 'on disk'", "ack_when = 'in memory'", "when_short = { go_async = '55 min' }"] {
+        let session = played(&format!(
+            "until = '3 s'
+            clients = [{{}}, {{ attempt_time_out = '300 ms', attempts = 4, time_out = '2 s' }}]
+            cluster.zones = ['A', 'B', 'C']
+            protocol = {{ acks = 1, {setting} }}
+            files = [{{ name = 'a', text = 'one' }}]
+            at = [
+                {{ time = '0 s', partition = {{ side = ['S1'] }} }},
+                {{ time = '1.01 s', partition = {{ side = ['S2'] }} }},
+                {{ time = '1.01 s', heal = ['client 1', 'S2'] }},
+                {{ time = '1.01 s', write = {{ file = 'a', text = 'two' }} }},
+                {{ time = '1.125 s', heal_all = true }},
+                {{ time = '1.125 s', partition = {{ side = ['S2'] }} }},
+                {{ time = '1.125 s', write = {{ file = 'a', text = 'three', client = 'client 2', via = 'S1' }} }},
+                {{ time = '1.475 s', partition = {{ side = ['S1'] }} }},
+                {{ time = '1.725 s', heal_all = true }},
+            ]
+            expect = [{{ file = 'a', verdict = 'safe' }}]"
+        ));
+        let promotions = session.events().incidents().iter().filter(|event| super::is_promotion(&event.kind));
+        assert!(promotions.filter(|event| event.at > session.start()).count() >= 3);
+    }
 }

@@ -11,7 +11,7 @@ use super::peer::{Peer, Standing};
 use super::primary::{InFlight, Leadership};
 use super::{PrimaryReplica, RecordOut, WhenShort};
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{AckWhen, Acks, Answer, Keeps, Note, OperationOptions, Protocol as _, Waiting};
+use crate::replication::{AckWhen, Acks, Answer, Note, OperationOptions, Waiting};
 use crate::sim::{ServerId, Time};
 
 impl Leadership {
@@ -200,8 +200,8 @@ impl PrimaryReplica {
         options: OperationOptions,
     ) -> Option<usize> {
         let acks = self.acks_if_enough(leadership, index, options)?;
-        let keeps = Self::promises(&self.identity.control, &self.identity.settings).keeps;
-        if !matches!(keeps, Keeps::LostDisks(_)) {
+        let is_fixed = matches!(self.identity.settings.acks, Acks::Count(1..));
+        if !is_fixed || leadership.is_async || self.identity.control.may_appoint_stale() {
             return Some(acks);
         }
         let is_recent = |index: &u64| self.store.position(*index).is_some_and(|at| at.epoch.next() >= self.epoch);
