@@ -5,7 +5,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { dist, folder, serve, visit } from "./browser.mjs";
+import { dist, folder, serve, until, visit } from "./browser.mjs";
 import { assertAccessible, navigate } from "./simple.mjs";
 
 const files = folder(dist);
@@ -17,7 +17,7 @@ async function gatedSite() {
   const [requested, held] = [[], []];
   let status;
   // The type is wrong on purpose, as it is on some learning platforms.
-  const answer = ([request, response]) => response.writeHead(status, { "Content-Type": "text/plain" }).end(status === 200 ? files(request.url) : "");
+  const answer = ([request, response], code = status) => response.writeHead(code, { "Content-Type": "text/plain" }).end(code === 200 ? files(request.url) : "");
   const part = (request, response) => {
     requested.push(request.url);
     return status ? answer([request, response]) : held.push([request, response]);
@@ -28,10 +28,17 @@ async function gatedSite() {
   const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/blog": () => figure, "/own": () => own, "/raft": () => raft, "/": files });
   const answerWith = (code) => {
     status = code;
-    held.splice(0).forEach(answer);
+    held.splice(0).forEach((waiting) => answer(waiting));
   };
   const named = () => requested.flatMap((path) => /split_([a-z]+)/.exec(path)?.[1] ?? []);
-  return { origin, answerWith, named };
+  /** Sets one waiting request for a shared chunk aside, and returns the function that fails it. */
+  const delayChunk = async () => {
+    const isChunk = ([request]) => request.url.includes("chunk_");
+    await until(() => held.some(isChunk), "a chunk is requested");
+    const [late] = held.splice(held.findIndex(isChunk), 1);
+    return () => answer(late, 503);
+  };
+  return { origin, answerWith, delayChunk, named };
 }
 
 /** Fails every request for a part until the page says so, and then lets the next ones succeed. */
@@ -100,11 +107,13 @@ test("a figure with a scenario of its own gets the other protocols before its se
   await page.context().close();
 });
 
-test("a figure whose story can't be downloaded says so, and can try again", options, async () => {
+test("a figure whose story can't be downloaded says so, and can try again before every download has failed", options, async () => {
   const site = await gatedSite();
   const page = await visit(`${site.origin}/blog`);
   await page.getByText("Loading the simulator…").waitFor();
+  const failLate = await site.delayChunk();
   await failAndRetry(site, page);
+  failLate();
   await page.getByTestId("server-S1").waitFor();
   await page.context().close();
 });

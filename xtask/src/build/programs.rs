@@ -156,13 +156,16 @@ async function fetchPart(url) {
     return new Response(Uint8Array.from(atob(url.pathname.split(",")[1]), (letter) => letter.charCodeAt(0)));
 }
 "#;
+    const SHARED_CHUNKS: &str = "deps.map(d => d())";
+    // Parts share chunks. A new attempt may join a download that began during an outage, and must not fail with it.
+    const TRIED_TWICE: &str = "deps.map(d => d().catch(d))";
     run(command(setup::SPLITTER).arg(built).arg(folder).args(["--out-name", program.stem]))
         .with_context(|| format!("{} can't be split", program.title))?;
     let loader = files::read_text(&folder.join(PARTS_LOADER))?;
-    for call in [STREAMING, FETCH] {
+    for call in [STREAMING, FETCH, SHARED_CHUNKS] {
         ensure!(loader.contains(call), "the splitter's loader has no `{call}`");
     }
-    let loader = loader.replace(FETCH, "fetchPart(new URL(") + FETCH_PART;
+    let loader = loader.replace(FETCH, "fetchPart(new URL(").replace(SHARED_CHUNKS, TRIED_TWICE) + FETCH_PART;
     files::write(&folder.join(PARTS_LOADER), loader.replace(STREAMING, ANY_TYPE))?;
     Ok(folder.join(format!("{}.wasm", program.stem)))
 }
