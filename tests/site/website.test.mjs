@@ -1,6 +1,7 @@
 // The website in a real browser. The truth of its captions and marks is tested in crates/player.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
@@ -36,6 +37,15 @@ test("the website's six steps are taken on a phone", async () => {
   await tap(page, "more-notes.txt");
   await accept("Finish the guide");
   await page.getByTestId("guide-challenge").waitFor();
+  await close(page);
+});
+
+test("a saved picture of the website has its visitors", async () => {
+  const page = await visit(`${site.origin}/#/website`);
+  await says(page.getByTestId("visitors-page"), /Meet at 7/);
+  await page.getByTestId("share").click();
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("save-svg").click()]);
+  assert.match(readFileSync(await download.path(), "utf8"), /visitors see/);
   await close(page);
 });
 

@@ -43,8 +43,11 @@ fn take(view: &PlayerView, mode: &Mode) -> Option<Drawing> {
     view.stage.picture(run.scene(), run.view(), run.traffic(), &surroundings)
 }
 
-/// A picture of a table with all its rows, and of the elements around it.
+/// A picture of a table with all its rows and its visitors, and of the elements around it.
 #[must_use]
 pub fn of_table(table: &Element, parts: &[Element]) -> Option<Drawing> {
-    export::drawing(table, "", &Surroundings { parts, omitted: Some(TABLE_CONTROLS), margin: MARGIN })
+    let above = table.parent_element().and_then(|grid| grid.previous_element_sibling());
+    let visitors = above.filter(|element| element.matches(".visitors").unwrap_or(false));
+    let parts: Vec<Element> = parts.iter().cloned().chain(visitors).collect();
+    export::drawing(table, "", &Surroundings { parts: &parts, omitted: Some(TABLE_CONTROLS), margin: MARGIN })
 }
