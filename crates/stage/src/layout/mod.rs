@@ -218,8 +218,7 @@ impl Layout {
         };
         // The grid has one box for each zone.
         let is_better_as_grid = |nodes: &Vec<Node>| {
-            input.is_lab
-                && input.topology == Topology::Fan
+            input.topology == Topology::Fan
                 && zones::around(input, nodes, &[], room).len() > input.zones.len()
                 && grid::arrange(input, below(strip)).is_some()
         };

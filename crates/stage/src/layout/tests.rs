@@ -93,6 +93,16 @@ fn a_zone_with_three_of_four_servers_is_drawn_once() {
 }
 
 #[test]
+fn a_phone_draws_each_zone_of_five_servers_once() {
+    for zones in [[0, 0, 0, 1, 1], [0, 0, 1, 1, 2]] {
+        let mut input = input(Topology::Fan, 5, 1, (374.0, 260.0));
+        input.servers.iter_mut().zip(zones).for_each(|(server, zone)| server.zone = ZoneId(zone));
+        input.zones = (0..=zones[4]).map(ZoneId).collect();
+        assert_eq!(assert_clear(&input).areas.len(), input.zones.len(), "{zones:?}");
+    }
+}
+
+#[test]
 fn the_lab_draws_the_zone_of_a_primary_and_its_replica_once() {
     for servers in [4, 5] {
         let input = in_lab(input(Topology::Fan, servers, 1, STAGES[4]), 2, 1);
