@@ -110,6 +110,14 @@ fn waiting_for_all_in_sync_replicas_loses_a_write_and_the_earlier_revision_keeps
 }
 
 #[test]
+fn a_lag_outlasts_the_in_sync_set_except_in_a_file_of_version_1() {
+    let design = r#"set = ['cluster.zones = ["A", "A", "A", "A", "B"]', 'protocol.acks = all']"#;
+    let data = &graded(&current("survive-any-zone"), design).criteria[0];
+    assert!(!data.passed && data.found.contains("while the other servers lag"), "{data:?}");
+    assert!(graded(&revision("survive-any-zone", 3), design).criteria[0].passed);
+}
+
+#[test]
 #[ignore = "slow"]
 fn a_design_that_loses_data_never_outscores_a_safe_one() {
     crate::parallel::for_each(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), |exercise| {

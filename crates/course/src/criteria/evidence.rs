@@ -26,7 +26,7 @@ pub(crate) fn of_harm(mut session: Session, faults: &[Fault], done: &HarmDone) -
         Harm::LosesData => None,
         Harm::StopsReads => Some(Command::Read { file: name, from: ReadFrom::Primary }),
         Harm::StopsWrites => {
-            let content = Content::new(b"Who takes this?");
+            let content = Content::new(b"Meet at 10");
             Some(Command::Write { file: name, content, placement: Placement::EveryServer })
         }
         Harm::StopsService | Harm::OverloadsService => Some(Command::Call { service: name }),

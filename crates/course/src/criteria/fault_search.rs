@@ -110,9 +110,10 @@ impl FaultSearch {
                 let times = found.scenario.plan.iter().map(|timed| timed.at.since(Time::ZERO));
                 let from = times.filter(|time| *time >= began).min().unwrap_or(began);
                 let running = Running::new(&found.scenario, found.scenario.seed, &[]);
-                // The explanation may begin with the words that end the sentence.
-                let is_repeated =
-                    |(first, _): &(&str, &str)| found.sentence.to_lowercase().contains(&first.to_lowercase());
+                // The explanation may begin with what the sentence has already said.
+                let is_repeated = |(first, _): &(&str, &str)| {
+                    first.ends_with(" was lost") || found.sentence.to_lowercase().contains(&first.to_lowercase())
+                };
                 let why = found.why.split_once(". ").filter(is_repeated).map_or(found.why.as_str(), |(_, rest)| rest);
                 Self::Replaying(Box::new(running), format!("{} {why}", found.sentence), from)
             }

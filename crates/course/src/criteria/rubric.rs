@@ -65,7 +65,7 @@ impl Rubric {
             let tolerance = match &form.tolerates {
                 Some(tolerates) => {
                     let until = exercise.varied(&overrides(&format!("{field}.set"), &form.set)?)?.until;
-                    Some(tolerates.tolerance(&format!("{field}.tolerates"), until)?)
+                    Some(tolerates.tolerance(&format!("{field}.tolerates"), until, depth)?)
                 }
                 None => None,
             };

@@ -10,6 +10,7 @@ use replicarium_scenario::embedding::Problem;
 use replicarium_session::Session;
 use replicarium_session::analysis::{AuditCase, Fault, Harm, HarmDone};
 
+use crate::criteria::depth::Depth;
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::criteria::{cause, evidence};
 use crate::exercise::criterion::harms;
@@ -17,8 +18,6 @@ use crate::format::form::ToleratesForm;
 
 /// The most sets of servers or zones that are tried.
 const CASES_LIMIT: usize = 500;
-/// How long replicas lag. It is shorter than the default timeout of the failure detector, so it is no second fault.
-const LAG: Span = Span::from_millis(200);
 /// How long a write may take during an outage.
 const WRITE_LIMIT: Span = Span::from_millis(2_000);
 
@@ -37,12 +36,12 @@ pub(crate) struct Tolerance {
 /// How the last write before the failure is made to reach as few other servers as the design allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum AfterWrite {
-    WithLag,
+    WithLag(Span),
     DuringOutage,
 }
 
 impl ToleratesForm {
-    pub(crate) fn tolerance(&self, field: &str, until: Span) -> Result<Tolerance, Problem> {
+    pub(crate) fn tolerance(&self, field: &str, until: Span, depth: Depth) -> Result<Tolerance, Problem> {
         let wrong =
             |key: &str, expected: &str| Err(Problem::new(format!("{field}.{key}"), format!("expected {expected}")));
         let is_of_zones = match self.of.as_str() {
@@ -52,7 +51,7 @@ impl ToleratesForm {
         };
         let after_write = match self.after_write.as_deref() {
             None => None,
-            Some("with lag") => Some(AfterWrite::WithLag),
+            Some("with lag") => Some(AfterWrite::WithLag(depth.lag())),
             Some("during an outage") => Some(AfterWrite::DuringOutage),
             Some(_) => return wrong("after_write", "\"with lag\" or \"during an outage\""),
         };
@@ -116,8 +115,8 @@ impl ToleranceCheck {
             let state = if tolerance.loses_disks { "destroyed" } else { "down" };
             let when = match tolerance.after_write {
                 None => "",
-                Some(AfterWrite::WithLag) if failure.servers.len() == before.view().servers.len() => "",
-                Some(AfterWrite::WithLag) => " while the other servers lag",
+                Some(AfterWrite::WithLag(_)) if failure.servers.len() == before.view().servers.len() => "",
+                Some(AfterWrite::WithLag(_)) => " while the other servers lag",
                 Some(AfterWrite::DuringOutage) => " after a write during an outage",
             };
             let sentence =
@@ -256,12 +255,12 @@ impl Tolerance {
             session.view().servers.iter().map(|one| one.id).filter(|id| !failing.contains(id)).collect();
         match self.after_write {
             None => {}
-            Some(AfterWrite::WithLag) => {
+            Some(AfterWrite::WithLag(lag)) => {
                 for (first, second) in failing.iter().flat_map(|one| others.iter().map(move |other| (*one, *other))) {
                     // A link that was already cut must stay cut.
                     session.apply(Command::CutLink { first: first.into(), second: second.into() }).ok();
                 }
-                let is_acknowledged = write_all(&mut session, None, LAG);
+                let is_acknowledged = write_all(&mut session, None, lag);
                 return (session, !is_acknowledged);
             }
             Some(AfterWrite::DuringOutage) => {
@@ -281,9 +280,9 @@ impl Tolerance {
 /// Writes each initial file, and waits for the answers, at most for `limit`. Returns whether all were acknowledged.
 fn write_all(session: &mut Session, via: Option<ServerId>, limit: Span) -> bool {
     let scenario = session.scenario().clone();
-    let began = session.now();
-    let content =
-        Content::new(format!("Written at {} ms.", began.since(session.start()).as_micros() / 1_000).as_bytes());
+    // The time makes each text differ from the one before.
+    let bus = session.now().since(session.start()).as_micros() / 1_000;
+    let content = Content::new(format!("Meet at 9, bus {bus}").as_bytes());
     for (file, _, placement) in &scenario.files {
         let request = FileRequest::Write { file: file.clone(), content: content.clone(), placement: *placement };
         if session.apply(Command::ByClient { client: ClientId(1), via, request }).is_err() {

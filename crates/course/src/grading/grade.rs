@@ -261,9 +261,13 @@ impl Grading {
             if !criterion.already || !graded.passed || are_others_met || partners.iter().any(is_met) {
                 continue;
             }
-            let condition = self.rubric.condition_for_points(criteria, &criterion.id);
+            let missed = criteria.iter().find(|one| partners.is_empty() && !one.already && !is_met(&one.id));
+            let condition = match missed {
+                Some(missed) => format!("once you also meet “{}”", missed.title),
+                None => self.rubric.condition_for_points(criteria, &criterion.id),
+            };
             graded.score = 0;
-            graded.feedback = format!("This was already true at the start, so it earns points only {condition}.");
+            graded.feedback = format!("This is met, but it earns points only {condition}.");
         }
     }
 

@@ -51,9 +51,10 @@ pub(crate) fn Card(Props { opened, act }: &Props) -> Html {
 /// The note shown while someone else's submission is open.
 pub(crate) fn submitted(submission: &Submission, act: &Callback<Act>) -> Html {
     let whose = submission.name.as_ref().map_or_else(String::new, |name| format!(" from {name}"));
+    let revision = submission.revision;
     html! {
         <div key="submitted" class="card aside" role="note" data-testid="submitted">
-            <p key="what">{ format!("This is the submission{whose}, replayed and graded. Your own progress is not affected.") }</p>
+            <p key="what">{ format!("This is the submission{whose}, replayed and graded against revision {revision} of the exercise, for which it was made. Your own progress is not affected.") }</p>
             { button("Try it yourself", "submitted-end", "", || CourseAct::Exercise(ExerciseAct::Again), act) }
         </div>
     }

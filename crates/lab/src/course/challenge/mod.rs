@@ -17,7 +17,6 @@ use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::world::Command;
 use replicarium_player::view::embedded::EmbeddedStage;
 use replicarium_player::view::keyboard::FocusKeeper;
-use replicarium_scenario::exact_span;
 use replicarium_session::Session;
 use yew::prelude::*;
 
@@ -30,8 +29,8 @@ use crate::act::Act;
 use crate::act::course::ExerciseAct;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
-use crate::course::CourseAct;
 use crate::course::opened::{JUST_AFTER, Opened};
+use crate::course::{CourseAct, ask};
 use crate::labels::{self, Shared};
 
 #[derive(Clone, PartialEq, Properties)]
@@ -269,6 +268,10 @@ impl Challenge {
             Message::ToggleTest => {
                 self.is_testing = !self.is_testing || self.review.is_some();
                 self.restart(opened);
+                // A long result may have pushed the test's buttons out of sight.
+                if self.is_testing {
+                    dom::focus_later("[data-testid='moves'] button".to_owned());
+                }
             }
             Message::Review(criterion) => {
                 self.show_criterion(opened, &criterion);
@@ -283,7 +286,7 @@ impl Challenge {
                 self.own.run.arrive();
                 act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Pick(
                     question,
-                    exact_span(self.own.run.clock()),
+                    ask::moment_answer(self.own.run.clock()),
                 ))));
             }
             Message::See(question, at) => {

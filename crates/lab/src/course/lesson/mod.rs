@@ -12,7 +12,6 @@ use replicarium_player::related::Related;
 use replicarium_player::view::caption;
 use replicarium_player::view::embedded::EmbeddedStage;
 use replicarium_player::view::keyboard::FocusKeeper;
-use replicarium_scenario::exact_span;
 use yew::prelude::*;
 
 use self::playback::{Outcome, Playback};
@@ -21,7 +20,7 @@ use crate::act::course::ExerciseAct;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
 use crate::course::opened::{JUST_AFTER, Opened, Step};
-use crate::course::{CourseAct, next_exercise_label, slider};
+use crate::course::{CourseAct, ask, next_exercise_label, slider};
 use crate::markdown::{markdown, plain};
 
 const CHOSEN_MOVE: &str = ".lesson-moves .chosen";
@@ -224,7 +223,7 @@ impl Lesson {
             Message::PickNow(question) => {
                 act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Pick(
                     question,
-                    exact_span(playback.run.clock()),
+                    ask::moment_answer(playback.run.clock()),
                 ))));
             }
             Message::See(question, at) => {
