@@ -37,6 +37,8 @@ pub(crate) struct ClusterMembership {
     wanted_copies: SharedMap<FileId, CopyCount>,
     /// The server that the last change of each file's copies has named.
     named_servers: SharedMap<FileId, NamedServer>,
+    /// The servers whose removal has begun, at whatever step. Each tick looks at these, instead of at all servers.
+    removals: BTreeSet<ServerId>,
     /// The servers that are to be removed once no group that elects its own leader counts them as voters.
     leaving: Vec<ServerId>,
     /// The servers that the coordinator has let go, but that have the last copy of a file.
@@ -66,6 +68,10 @@ impl ClusterMembership {
         }
     }
 
+    pub fn on_removal_announced(&mut self, server: ServerId) {
+        self.removals.insert(server);
+    }
+
     pub fn on_leaving(&mut self, server: ServerId) {
         self.leaving.push(server);
     }
@@ -75,6 +81,7 @@ impl ClusterMembership {
     }
 
     pub fn on_removed(&mut self, server: ServerId) {
+        self.removals.remove(&server);
         self.leaving.retain(|other| *other != server);
         self.drained.retain(|other| *other != server);
     }

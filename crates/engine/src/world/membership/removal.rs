@@ -72,7 +72,8 @@ impl Planner<'_> {
         if !self.cluster.catalogue.has_adjustable_files() && !self.cluster.is_unused(MAIN_GROUP) {
             return None;
         }
-        let mut leaving = self.cluster.servers.ids().filter(|server| !self.is_staying(*server)).peekable();
+        let mut leaving =
+            self.membership.removals.iter().copied().filter(|server| !self.is_staying(*server)).peekable();
         leaving.peek()?;
         let main = self.cluster.group_status(MAIN_GROUP)?;
         let is_main_stuck = self.is_main_group_stuck(&main);

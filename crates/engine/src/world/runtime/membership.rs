@@ -48,6 +48,7 @@ impl World {
     }
 
     fn announce_removal(&mut self, server: ServerId) {
+        self.membership.on_removal_announced(server);
         self.emit_as_cause(EventKind::ServerLeaves { server });
         if let Some(needed) = self.planner().members_lacking_without(server) {
             self.emit(EventKind::RemovalWaits { server, needed });
