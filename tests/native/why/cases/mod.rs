@@ -188,7 +188,7 @@ fn a_search_at_its_limit_says_what_it_did_not_establish() {
     while remedies.step().is_some() {}
     let found = remedies.finish();
     assert!(
-        !found.is_complete && found.sentence.starts_with("The search reached its limit after testing 1 of"),
+        !found.is_complete && found.sentence.starts_with("The search reached its limit after testing 0 of"),
         "{found:?}"
     );
 

@@ -1,8 +1,8 @@
 //! Changes to failure handling that may save a file.
 
 use super::{ControlPolicy, Failover, SyncPolicy};
-use crate::replication::Timing;
 use crate::replication::settings::{Price, SaferSetting};
+use crate::replication::{DecidedBy, Timing};
 use crate::sim::Span;
 
 /// The scrub interval that the remedy sets.
@@ -27,6 +27,19 @@ pub enum ControlRemedy {
     CommitBeforeChange,
     /// Servers sync each write before they count it as on disk.
     SyncAlways,
+}
+
+impl ControlRemedy {
+    /// Whether a group with this kind of membership follows the setting. Otherwise the setting could help only by
+    /// shifting the timing.
+    pub(crate) fn applies_to(self, members: DecidedBy) -> bool {
+        match self {
+            Self::ReadLease | Self::CleanElection => members == DecidedBy::Manager,
+            Self::CommitBeforeChange => members == DecidedBy::Protocol,
+            // The coordinator also fails services over, whatever the protocol of the files.
+            Self::AutomaticFailover | Self::Checksums | Self::Scrub | Self::SyncAlways => true,
+        }
+    }
 }
 
 impl ControlPolicy {

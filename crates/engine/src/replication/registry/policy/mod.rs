@@ -206,8 +206,9 @@ macro_rules! policies {
             /// a server manually, they include automatic failover.
             #[must_use]
             pub fn remedies(self, server_count: usize, was_promoted_by_hand: bool) -> Vec<PolicyRemedy> {
-                let control = self.control.remedies(was_promoted_by_hand).into_iter().map(PolicyRemedy::Control);
-                let mut remedies: Vec<PolicyRemedy> = control.collect();
+                let mut control = self.control.remedies(was_promoted_by_hand);
+                control.retain(|remedy| remedy.applies_to(self.files.contract(&self).members));
+                let mut remedies: Vec<PolicyRemedy> = control.into_iter().map(PolicyRemedy::Control).collect();
                 match self.files {
                     $(
                         $(#[$on])*
