@@ -13,6 +13,7 @@ mod file;
 mod limits;
 mod on_demand;
 mod presentation;
+mod retrying_client;
 mod sections;
 mod syntax;
 mod system;
@@ -43,6 +44,8 @@ use replicarium_engine::notation::Names;
 pub use replicarium_engine::notation::{exact as exact_span, shown as shown_span, span as parse_span};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::{BackupSettings, Command, Placement, WorldSettings};
+#[doc(hidden)]
+pub use retrying_client::retrying_client;
 pub use sections::bad_value::{BadValue, ValueTest};
 pub use sections::plan::{command_from_text, commands_from_text, parse_command, parse_commands};
 pub use sections::stage_part::StagePart;

@@ -4,17 +4,14 @@ use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
+use replicarium_engine::replication::Policy;
 use replicarium_engine::world::Placement;
-use replicarium_scenario::{Override, Scenario, toml_string};
+use replicarium_scenario::{Override, Scenario, retrying_client, toml_string};
 use replicarium_session::{HEADLESS_TITLE, Session};
 
 use super::{Cluster, span, toml_list};
 use crate::error::{Error, ErrorKind};
 
-/// This client outlasts a failover, as a database driver does. A preset has its own.
-const RETRYING_CLIENT: &str = "[[clients]]\ntime_out = \"5 s\"\nattempts = 40\n";
-/// A write of shards takes three round trips, and an earlier retry would compete with it.
-const SLOW_RETRIES: &str = "attempt_time_out = \"700 ms\"\n";
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 /// Where `replicarium serve` and `cargo xtask serve` listen.
 const LOCAL_SITE: &str = "http://127.0.0.1:8080/";
@@ -114,12 +111,10 @@ impl Builder {
         }
         let Some(preset) = self.preset_override() else {
             let cluster = servers.map(|count| format!("[cluster]\nservers = {count}\n\n")).unwrap_or_default();
-            let sections = cluster + RETRYING_CLIENT;
-            let scenario = parse(&sections, &self.overrides)?;
-            if scenario.settings.policy.description().splits_files() {
-                return parse(&(sections + SLOW_RETRIES), &self.overrides);
-            }
-            return Ok(scenario);
+            let with_client =
+                |policy: Policy| parse(&format!("{cluster}{}", retrying_client(policy.description())), &self.overrides);
+            // The client depends on the protocol, which only the parsed overrides show.
+            return with_client(with_client(Policy::default())?.settings.policy);
         };
         // A preset computes its majorities from the database's own count of servers.
         let mut system = String::new();

@@ -10,17 +10,12 @@ use std::sync::Arc;
 use replicarium_engine::replication::{Policy, ProtocolKind, counted};
 use replicarium_engine::sim::ZoneId;
 use replicarium_player::table;
-use replicarium_scenario::{Scenario, toml_string};
+use replicarium_scenario::{Scenario, retrying_client, toml_string};
 use replicarium_session::Session;
 use replicarium_systems::{Configuration, System};
 
 const SLUG: &str = "my-cluster";
 pub(crate) const TITLE: &str = "My cluster";
-/// Without retries, the first write after a failover would go to the dead leader and time out. A database's preset has
-/// its own client.
-const CLIENT: &str = "[[clients]]\ntime_out = \"5 s\"\nattempts = 40\n";
-/// A write of shards takes three round trips, and an earlier retry would compete with it.
-const SLOW_RETRIES: &str = "attempt_time_out = \"700 ms\"\n";
 /// A larger cluster would open as a heat map.
 const SERVERS_LIMIT: usize = 50;
 /// One for each letter.
@@ -104,8 +99,8 @@ impl Design {
         let title = toml_string(if name.trim().is_empty() { TITLE } else { name.trim() });
         let software = match self.software {
             Software::Protocol(protocol) => {
-                let retries = if protocol.description(&Policy::default()).splits_files() { SLOW_RETRIES } else { "" };
-                format!("[protocol]\nname = \"{}\"\n\n{CLIENT}{retries}", self.software.keyword())
+                let client = retrying_client(protocol.description(&Policy::default()));
+                format!("[protocol]\nname = \"{}\"\n\n{client}", self.software.keyword())
             }
             Software::Database(system) => {
                 let mut configuration = Configuration::new(system);
