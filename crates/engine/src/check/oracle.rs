@@ -135,6 +135,11 @@ pub trait Oracle {
     /// How many acknowledged versions of a file were lost and replaced by others.
     fn overwritten_by_loss(&self, file: FileId) -> usize;
 
+    /// Whether this write may be one of those that [`Self::overwritten_by_loss`] counts.
+    fn may_be_overwritten(&self, _file: FileId, _write: Revision) -> bool {
+        true
+    }
+
     /// Whether `revision` is `ancestor` or one of its descendants.
     fn descends_from(&self, file: FileId, revision: Revision, ancestor: Revision) -> bool;
 

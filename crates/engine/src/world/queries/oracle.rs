@@ -137,6 +137,10 @@ impl Oracle for World {
         self.requests.history().overwritten_by_loss(file).len()
     }
 
+    fn may_be_overwritten(&self, file: FileId, write: Revision) -> bool {
+        self.requests.history().overwritten_by_loss(file).contains(&write.version)
+    }
+
     fn descends_from(&self, file: FileId, revision: Revision, ancestor: Revision) -> bool {
         self.requests.history().descends_from(file, revision, ancestor)
     }

@@ -69,7 +69,10 @@ impl Checker {
         let lost = world.overwritten_by_loss(file);
         let is_this_write = |last: &&Revision| last.version == version && last.write.operation == operation;
         let is_covered = !world.options(operation).weakens(&state.contract);
-        let was_lost = is_covered && state.durability.has_lost_since(file, lost);
+        // Of several concurrent writes, the lost one may have lost its guarantee before.
+        let is_guaranteed = state.contract.writes != WriteOrder::Concurrent
+            || state.durability.promised_of(world, group, file).any(|write| world.may_be_overwritten(file, write));
+        let was_lost = is_covered && is_guaranteed && state.durability.has_lost_since(file, lost);
         let survives = state.contract.promises.acks.disk_losses_survived(acks.unwrap_or(0)).unwrap_or(0);
         let frontier = world.frontier(file);
         let Some(revision) = frontier.iter().rfind(is_this_write).copied() else {
@@ -84,7 +87,7 @@ impl Checker {
             if is_promised {
                 let name = world.file_name(file);
                 let sentence = format!(
-                    "the write of {name} {version} was acknowledged by a primary that had already been replaced"
+                    "the write of {name} {version} was acknowledged, but a later acknowledged write does not include it"
                 );
                 self.report(world, group, Invariant::AcknowledgedIsKept, event, sentence);
             }
