@@ -119,6 +119,14 @@ pub enum Mutation {
     IgnorePromise,
     /// A read returns a version that too few servers have committed.
     SkipWriteBack,
+    /// A retry of an update from an earlier epoch is acknowledged although a later epoch's log can still replace it.
+    AnswerReplaceableRetry,
+    /// The ledger takes the ack of a retry for the newest write with that version, whichever log the server has.
+    LedgerGuessesRetriedWrite,
+    /// A primary without any updates takes a write, although its lost file has started again on another server.
+    WriteAfterNewStart,
+    /// A site that keeps siblings lets a delayed request replace a later write of the same client.
+    ReplaceLaterWrite,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -130,7 +138,8 @@ impl Mutation {
 }
 
 #[cfg(feature = "mutations")]
-const COUNT: usize = Mutation::ALL.len() + Mutation::OF_LEDGER.len() + Mutation::OF_LEADERLESS.len();
+const COUNT: usize =
+    Mutation::ALL.len() + Mutation::OF_LEDGER.len() + Mutation::OF_LEADERLESS.len() + Mutation::ADDED.len();
 
 impl Mutation {
     /// The rules of quorums and of erasure coding.
@@ -148,11 +157,15 @@ impl Mutation {
         Self::SkipWriteBack,
     ];
 
+    /// The rules that are newer than [`Self::ALL`].
+    pub const ADDED: &[Self] = &[Self::AnswerReplaceableRetry, Self::WriteAfterNewStart, Self::ReplaceLaterWrite];
+
     /// The rules of the ledger.
-    pub const OF_LEDGER: &[Self] = &[Self::LedgerIgnoresCuts, Self::LedgerIgnoresUndoneDeletions];
+    pub const OF_LEDGER: &[Self] =
+        &[Self::LedgerIgnoresCuts, Self::LedgerIgnoresUndoneDeletions, Self::LedgerGuessesRetriedWrite];
 
     /// The rules of the protocols and the coordinator. The length is part of the released type, so new rules go
-    /// into a slice of their own.
+    /// into [`Self::ADDED`].
     pub const ALL: [Self; 43] = [
         Self::SkipFencing,
         Self::AckBeforeDisk,

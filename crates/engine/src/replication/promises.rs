@@ -249,6 +249,9 @@ impl Contract {
         sentences.push(reads.to_owned());
         sentences.extend((self.promises.reads == ReadsForward::AfterRepair).then(|| MAJORITY_READS.to_owned()));
         sentences.extend((self.writes == WriteOrder::Concurrent).then(|| "All concurrent writes are kept.".to_owned()));
+        if matches!(self.promises.reads_anywhere, ReadsAnywhere::Convergent | ReadsAnywhere::MayDiverge) {
+            sentences.push("A write that is retried through another site may bring back a deleted file.".to_owned());
+        }
         sentences.push("There is no leader.".to_owned());
         sentences
     }

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{FileHistory, LoggedWrite, Recorded, WriteHistory};
-use crate::replication::{Epoch, Revision, Revisions};
+use crate::replication::{Epoch, Revision, Revisions, Version};
 use crate::sim::{FileId, OperationId, SharedMap};
 
 /// The most pruned revisions that are remembered. Two logs that parted before them are never equivalent.
@@ -30,7 +30,7 @@ pub(super) struct Attempts {
     /// The pruned ancestors of the frontier, back to the last acknowledged write that was not retried.
     ancestors: BTreeMap<Revision, LoggedWrite>,
     /// The writes that an acknowledged write has built on, and whose own acknowledgement may still arrive.
-    built_on: SharedMap<OperationId, ()>,
+    built_on: SharedMap<OperationId, Revision>,
     /// The lost writes that another attempt can bring back.
     discarded: SharedMap<OperationId, Revision>,
     /// For a write that was lost together with later ones of its log, the next of those.
@@ -61,6 +61,20 @@ impl WriteHistory {
         self.files
             .get(&file)
             .is_some_and(|history| history.lineage(state).any(|member| member.write.operation == operation))
+    }
+
+    /// The revision that a write has in the log that ends with `state`. Another log may have the same write under the
+    /// same version.
+    pub(crate) fn revision_in_log(
+        &self,
+        file: FileId,
+        state: Revision,
+        (operation, version): (OperationId, Version),
+    ) -> Option<Revision> {
+        let history = self.files.get(&file)?;
+        let recent = history.log(state).take_while(|member| member.version >= version);
+        let pruned = history.attempts.built_on.get(&operation).copied();
+        recent.chain(pruned).find(|member| member.write.operation == operation && member.version == version)
     }
 
     /// Whether another attempt can bring back one of a file's lost writes.
@@ -209,7 +223,7 @@ impl FileHistory {
                 return true;
             }
             if written.attempt.acknowledged_as.is_none() {
-                built_on.insert(member.write.operation, ());
+                built_on.insert(member.write.operation, *member);
             }
             if is_retried {
                 ancestors.insert(*member, written.clone());

@@ -297,10 +297,13 @@ impl WriteHistory {
 
     /// A server acknowledged a write in this epoch.
     pub fn on_answered(&mut self, update: &Update, epoch: Epoch) {
-        let revision = update.revision();
-        self.answered.insert((update.write.operation, update.version), revision);
+        self.on_revision_answered(update.file, update.revision(), epoch);
+    }
+
+    pub(crate) fn on_revision_answered(&mut self, file: FileId, revision: Revision, epoch: Epoch) {
+        self.answered.insert((revision.write.operation, revision.version), revision);
         if epoch > revision.epoch
-            && let Some(written) = self.file(update.file).written.get_mut(&revision)
+            && let Some(written) = self.file(file).written.get_mut(&revision)
         {
             written.answered_in = written.answered_in.max(epoch);
         }

@@ -106,11 +106,17 @@ impl WriteHistory {
         let history = self.files.get(&file)?;
         let repeated_after = history.written.get(&revision)?.repeated_after?;
         let repeated = revision.write.operation;
+        let latest = history.latest?;
+        // A sibling that the repetition leaves alone may be all that clients expect.
+        let is_current_sibling =
+            |last: &Revision| !history.descends_from(revision, *last) && !self.precedes(file, *last, latest);
         // The later write's ack may have been on its way when the repetition was logged.
-        let is_outdated = self.precedes(file, revision, history.latest?);
+        let is_outdated =
+            self.precedes(file, revision, latest) && !history.frontier.as_slice().iter().any(is_current_sibling);
         history.frontier.as_slice().iter().copied().find(|last| {
             let operation = last.write.operation;
-            let is_later = repeated < operation && operation <= repeated_after;
+            let is_later = (repeated < operation && operation <= repeated_after)
+                || self.precedes(file, revision, (operation, last.version));
             (is_later || (is_outdated && operation != repeated))
                 && history.descends_from(revision, *last)
                 && !(history.deletes(revision) && history.deletes(*last))

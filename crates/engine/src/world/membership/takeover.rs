@@ -7,6 +7,7 @@ use super::Planner;
 use super::choice::Candidate;
 use crate::event::MAIN_GROUP;
 use crate::replication::CopyCount;
+use crate::replication::mutation::{Mutation, broken};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::command::error::CommandError;
 
@@ -34,6 +35,19 @@ impl Planner<'_> {
     /// Whether the disks have nothing of a file that a new start would discard.
     pub fn has_nothing_to_lose(&self, file: FileId, group: GroupId) -> bool {
         self.cluster.is_destroyed(group) || self.has_lost_its_server(file, group)
+    }
+
+    /// Whether a lost file has started again on another server, before this one logged anything of its own new start.
+    /// That takeover assumed that no server has an update, so it would discard one that this server takes now.
+    pub fn has_restarted_elsewhere(&self, file: FileId, group: GroupId, server: ServerId) -> bool {
+        let cluster = self.cluster;
+        let chosen = || cluster.only_candidate(group).or_else(|| cluster.membership(group)?.primary);
+        !cluster.has_updates(server, group)
+            && cluster.catalogue.is_adjustable(group)
+            && cluster.claims_to_lead(server, group)
+            && self.requests.history().revisions(file).next().is_some()
+            && chosen().is_some_and(|chosen| chosen != server)
+            && !broken(Mutation::WriteAfterNewStart)
     }
 
     /// The usable server that loses the least as the group's leader.

@@ -8,13 +8,26 @@ use super::operations::Operation;
 use crate::check::Statement;
 use crate::client::Outcome;
 use crate::event::{EventKind, OperationKind};
+use crate::replication::mutation::{Mutation, broken};
 use crate::replication::value::CrdtUpdate;
 use crate::replication::{
-    Change, ClientMessage, Incarnation, Instance, Note, Property, Request, Revision, Revisions, Sibling, Update,
-    WriteOrder,
+    Answer, Change, ClientMessage, Epoch, Incarnation, Instance, Note, Property, Request, Revision, Revisions, Sibling,
+    Update, Version, WriteOrder,
 };
 use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Time};
 use crate::world::cluster::ClusterState;
+
+struct AnsweredWrite {
+    group: GroupId,
+    file: FileId,
+    revision: Revision,
+}
+
+/// The epoch by which the history orders a server's ack of a revision.
+fn ack_epoch(cluster: &ClusterState, now: Time, server: ServerId, group: GroupId, revision: Revision) -> Epoch {
+    let rank = cluster.servers.instance(server, group).and_then(Instance::rank);
+    cluster.ack_rank(server, group, rank.map_or(revision.epoch, |rank| rank.epoch), now)
+}
 
 impl Requests {
     pub fn begin(&mut self, operation: Operation) {
@@ -91,11 +104,36 @@ impl Requests {
         }
     }
 
-    pub fn on_sent(&mut self, cluster: &ClusterState, from: NodeId, to: NodeId, message: &ClientMessage) {
+    pub fn on_sent(&mut self, cluster: &ClusterState, now: Time, from: NodeId, to: NodeId, message: &ClientMessage) {
         self.operations.on_sent(from, to, message);
-        if let NodeId::Server(server) = from {
-            self.record_answer(cluster, server, message);
+        let NodeId::Server(server) = from else { return };
+        self.record_answer(cluster, server, message);
+        if let ClientMessage::Answer { operation, answer: Answer::Done { version }, .. } = *message
+            && let Some(answered) = self.answered_from_log(cluster, server, operation, version)
+            && !broken(Mutation::LedgerGuessesRetriedWrite)
+        {
+            let epoch = ack_epoch(cluster, now, server, answered.group, answered.revision);
+            self.history.on_revision_answered(answered.file, answered.revision, epoch);
         }
+    }
+
+    /// The write in a server's log that its ack stands for. A server that recognizes a retry sends only a version, and
+    /// no note. Two leaders may have given the write that version, so only this server's log shows which is meant.
+    fn answered_from_log(
+        &self,
+        cluster: &ClusterState,
+        server: ServerId,
+        operation: OperationId,
+        version: Version,
+    ) -> Option<AnsweredWrite> {
+        let file = self.operations.get(operation).filter(|write| write.ended.is_none())?.file;
+        let group = cluster.catalogue.group(file)?;
+        if !cluster.catalogue.has_single_log(group) || cluster.write_order(file) != WriteOrder::OneLine {
+            return None;
+        }
+        let state = cluster.copy_in_memory(server, group, file)?.revision();
+        let revision = self.history.revision_in_log(file, state, (operation, version))?;
+        Some(AnsweredWrite { group, file, revision })
     }
 
     pub fn on_received(&mut self, operation: OperationId, server: ServerId, incarnation: Incarnation) {
@@ -178,9 +216,7 @@ impl Requests {
                 if cluster.catalogue.has_quorums(group) {
                     self.quorums.record_size(update.file, update.copy().size_bytes());
                 }
-                let rank = cluster.servers.instance(server, group).and_then(Instance::rank);
-                let epoch = rank.map_or(update.position.epoch, |rank| rank.epoch);
-                self.history.on_answered(update, cluster.ack_rank(server, group, epoch, now));
+                self.history.on_answered(update, ack_epoch(cluster, now, server, group, update.revision()));
             }
             _ => {}
         }

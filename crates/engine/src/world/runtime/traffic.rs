@@ -15,7 +15,7 @@ use crate::world::status::ServerStatus;
 impl World {
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, group: Option<GroupId>, packet: Packet) {
         if let Packet::Client(message) = &packet {
-            self.requests.on_sent(&self.cluster, from, to, message);
+            self.requests.on_sent(&self.cluster, self.now, from, to, message);
         }
         let cargo = packet.cargo(group);
         let cargo = self.labelled_ack(from, cargo).unwrap_or(cargo);
@@ -220,6 +220,14 @@ impl World {
     /// The server's instance of the group handles a message.
     fn handle_in_group(&mut self, id: ServerId, from: NodeId, group: GroupId, packet: Packet) {
         let is_managed = self.cluster.catalogue.protocol(group).is_some_and(ProtocolKind::is_managed);
+        if let Packet::Client(message) = &packet
+            && let Some((operation, sending, Request::Change { file, .. })) = message.request()
+            && is_managed
+            && self.planner().has_restarted_elsewhere(*file, group, id)
+        {
+            let answer = ClientMessage::Answer { operation, sending: Some(sending), answer: Answer::NotPrimary };
+            return self.send(id.into(), from, Some(group), answer.into());
+        }
         if let Packet::Client(message) = &packet
             && let Some((.., Request::Change { file, .. } | Request::Read { file, .. })) = message.request()
             && self.cluster.catalogue.protocol(group).is_some_and(ProtocolKind::needs_interpreter)

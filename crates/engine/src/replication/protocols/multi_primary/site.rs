@@ -8,7 +8,8 @@ use super::replica::{Record, Report};
 use super::update::SiteUpdate;
 use super::vector::Dot;
 use super::{Deferred, Fact, Message, MultiPrimary, Resolution};
-use crate::replication::{Answer, Change, Copy, Note, Out, Sibling, SiteTopology, Version, VersionVector};
+use crate::replication::mutation::{Mutation, broken};
+use crate::replication::{Answer, Change, Copy, Note, Out, Sibling, SiteTopology, Version, VersionVector, WriteId};
 use crate::sim::{Content, FileId, NodeId, OperationId, ServerId, Time};
 
 impl MultiPrimary {
@@ -52,7 +53,7 @@ impl MultiPrimary {
         } else {
             (None, self.content_after(file, &change))
         };
-        let keeps = if context.is_relayed_by(client) {
+        let keeps = if context.is_relayed_by(client) || self.is_overtaken(client, id, &change, heads) {
             heads.iter().map(|head| head.dot).collect()
         } else {
             self.kept_siblings(file, heads, &change, &context.vector)
@@ -60,6 +61,18 @@ impl MultiPrimary {
         // A write that a later one has overtaken gets a new label, because versions grow along a file's history.
         let version = heads.iter().map(|head| Version(head.version.0 + 1)).fold(context.version, Version::max);
         SiteUpdate { dot, past, keeps, timestamp: now, file, version, client, write: id, content, delta }
+    }
+
+    /// Whether the file's one value is a later write of the same client. The request may be a delayed attempt that
+    /// another site has long acknowledged, so it must not replace that write. A retry without a key is a new write.
+    fn is_overtaken(&self, client: NodeId, id: WriteId, change: &Change, heads: &[Arc<SiteUpdate>]) -> bool {
+        let [head] = heads else { return false };
+        self.settings.resolution == Resolution::Siblings
+            && !matches!(change, Change::Edit(_))
+            && head.client == client
+            && head.write.operation > id.operation
+            && !self.replica.has_applied(id.operation)
+            && !broken(Mutation::ReplaceLaterWrite)
     }
 
     fn content_after(&self, file: FileId, change: &Change) -> Option<Content> {

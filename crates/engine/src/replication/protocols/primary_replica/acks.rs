@@ -207,7 +207,8 @@ impl PrimaryReplica {
         let is_recent = |index: &u64| self.store.position(*index).is_some_and(|at| at.epoch.next() >= self.epoch);
         let recent = (index..=self.store.last().index).find(is_recent);
         let wins_elections = recent.is_some_and(|recent| self.acks_if_enough(leadership, recent, options).is_some());
-        (wins_elections || self.all_in_sync_have(leadership, index)).then_some(acks)
+        let is_safe = wins_elections || self.all_in_sync_have(leadership, index);
+        (is_safe || broken(Mutation::AnswerReplaceableRetry)).then_some(acks)
     }
 
     /// Answers retries of logged updates once they have enough acks. Being in the log does not mean being acknowledged.
