@@ -15,6 +15,7 @@ mod allocator;
 mod backups;
 mod claims;
 mod copies;
+mod defaults;
 #[path = "../support/depth.rs"]
 mod depth;
 #[cfg(feature = "mutations")]
@@ -41,6 +42,7 @@ mod parallel;
 mod promised;
 mod raft;
 mod registers;
+mod retries;
 mod run;
 mod scenario_file;
 mod scripted;

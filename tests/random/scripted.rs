@@ -11,13 +11,13 @@ use super::model::{Failure, failure};
 use super::pace::Pace;
 use super::run::Outcome;
 use super::trial::{Draw, Trial};
-use super::{ack_levels, copies, leaderless, raft, sites};
+use super::{ack_levels, copies, leaderless, raft, retries, sites};
 
 /// When the remaining faults are healed, and how long the cluster then has to recover, at the default pace.
 const HEAL_AT_MS: u64 = 7_000;
 const RECOVERY_MS: u64 = 6_000;
 
-pub const ALL: [Scripted; 13] = [
+pub const ALL: [Scripted; 14] = [
     ack_levels::MIXED,
     ack_levels::FAILOVER_RULES,
     raft::ALL_FAULTS,
@@ -31,6 +31,7 @@ pub const ALL: [Scripted; 13] = [
     sites::CONVERGE,
     copies::RAFT,
     copies::FAILOVER_RULES,
+    retries::ACROSS_FAILOVERS,
 ];
 
 /// A family of scripted runs.

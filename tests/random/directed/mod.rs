@@ -5,6 +5,8 @@ mod answers;
 mod disks;
 mod leases;
 mod members;
+mod new_starts;
+mod retries;
 
 use std::sync::Arc;
 
@@ -12,7 +14,9 @@ use replicarium::check::Verdict;
 use replicarium::replication::Policy;
 use replicarium::replication::mutation::{Mutation, break_on_purpose};
 use replicarium::session::{Scenario, Session};
-use replicarium::sim::{ClientId, Content, CoordinatorId, DiskCondition, Latency, LinkQuality, NodeId, ServerId, Span};
+use replicarium::sim::{
+    ClientId, Content, CoordinatorId, DiskCondition, Latency, LinkQuality, NodeId, ServerId, Span, Time,
+};
 use replicarium::world::{Command, Placement, WorldSettings};
 
 const S1: ServerId = ServerId(1);
@@ -28,26 +32,40 @@ pub struct Directed {
     pub mutation: Mutation,
     /// The check that must fail without the rule.
     pub noticed_by: &'static str,
-    settings: WorldSettings,
+    scenario: Scenario,
     /// The number of seeds to try, if the outcome depends on chance.
     pub seeds: u64,
     /// The commands, each with the milliseconds to wait after it.
     commands: Vec<(Command, u64)>,
+    /// Whether it destroys every copy of a file, so that the ledger rightly reports a loss.
+    loses_a_file: bool,
 }
 
 /// All directed runs.
 pub fn runs() -> Vec<Directed> {
-    [disks::runs(), leases::runs(), members::runs(), answers::runs()].into_iter().flatten().collect()
+    [disks::runs(), leases::runs(), members::runs(), answers::runs(), retries::runs(), new_starts::runs()]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 impl Directed {
     fn new(mutation: Mutation, noticed_by: &'static str, commands: Vec<(Command, u64)>) -> Self {
-        Self { mutation, noticed_by, settings: settings(), seeds: 1, commands }
+        let built_in = Scenario::clone(Scenario::by_slug("ack-one").expect("a built-in scenario"));
+        let scenario =
+            Scenario { settings: settings(), seed: 1, plan: Vec::new(), expectations: Vec::new(), ..built_in };
+        Self { mutation, noticed_by, scenario, seeds: 1, commands, loses_a_file: false }
+    }
+
+    /// A run whose commands are in a scenario.
+    fn planned(mutation: Mutation, noticed_by: &'static str, text: &str) -> Self {
+        let scenario = Scenario::parse("directed.toml", &format!("version = 2\n{text}")).expect("it is valid");
+        Self { mutation, noticed_by, scenario, seeds: 1, commands: Vec::new(), loses_a_file: false }
     }
 
     /// This run with changed settings.
     fn with(mut self, change: impl FnOnce(&mut WorldSettings)) -> Self {
-        change(&mut self.settings);
+        change(&mut self.scenario.settings);
         self
     }
 
@@ -57,13 +75,14 @@ impl Directed {
 
     /// The first check that fails under any of the seeds, with its message.
     pub fn violation(&self, mutation: Option<Mutation>) -> Option<(&'static str, String)> {
-        (1..=self.seeds).find_map(|seed| self.violation_of(mutation, seed))
+        (0..self.seeds).find_map(|offset| self.violation_of(mutation, self.scenario.seed + offset))
     }
 
     fn violation_of(&self, mutation: Option<Mutation>, seed: u64) -> Option<(&'static str, String)> {
         break_on_purpose(mutation);
-        let mut session = Session::new(&Arc::new(self.scenario()), seed);
-        session.advance(session.now() + Span::from_millis(500));
+        let mut session = Session::new(&Arc::new(self.scenario.clone()), seed);
+        let last_planned = self.scenario.plan.last().map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
+        session.advance(session.now() + last_planned + Span::from_millis(500));
         for (command, wait_ms) in &self.commands {
             session.apply(command.clone()).expect("the command can be carried out");
             session.advance(session.now() + Span::from_millis(*wait_ms));
@@ -76,14 +95,11 @@ impl Directed {
         if let Some(violation) = session.violations().first() {
             return Some((violation.invariant.name(), violation.sentence.clone()));
         }
+        if self.loses_a_file {
+            return None;
+        }
         let lost = session.view().ledger.rows.into_iter().find(|row| row.verdict == Verdict::LostAcknowledged);
         lost.map(|row| ("the ledger", row.reason))
-    }
-
-    fn scenario(&self) -> Scenario {
-        let built_in = Scenario::by_slug("ack-one").expect("a built-in scenario");
-        let settings = self.settings.clone();
-        Scenario { settings, plan: Vec::new(), expectations: Vec::new(), ..Scenario::clone(built_in) }
     }
 }
 
