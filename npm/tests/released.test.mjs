@@ -14,7 +14,7 @@ const required = createRequire(import.meta.url)("replicarium");
 const fixture = (name) => readFileSync(`released/${name}`, "utf8");
 const names = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
 
-for (const release of ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "410fba06", "869d3d05", "c4c281b3"]) {
+for (const release of ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "410fba06", "869d3d05", "c4c281b3", "3faa378b"]) {
   test(`every export and member of ${release} is there`, () => {
     const types = fixture(`${release}/replicarium.d.ts`);
     const exported = names(types, /^export (?:class|function) (\w+)/gm);

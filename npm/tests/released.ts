@@ -10,6 +10,7 @@ import type * as r444882f7 from "./released/444882f7/types.js";
 import type * as r410fba06 from "./released/410fba06/types.js";
 import type * as r869d3d05 from "./released/869d3d05/types.js";
 import type * as c4c281b3 from "./released/c4c281b3/types.js";
+import type * as r3faa378b from "./released/3faa378b/types.js";
 
 type None<Names extends never> = Names;
 
@@ -95,6 +96,10 @@ export type Checked = [
   None<NarrowedValues<c4c281b3.Values>>,
   None<ChangedExports<c4c281b3.Module>>,
   None<ChangedCluster<c4c281b3.Module["Cluster"]>>,
+  None<ChangedReports<r3faa378b.Reports>>,
+  None<NarrowedValues<r3faa378b.Values>>,
+  None<ChangedExports<r3faa378b.Module>>,
+  None<ChangedCluster<r3faa378b.Module["Cluster"]>>,
 ];
 
 // Each comparison notices a break.

@@ -17,9 +17,9 @@ const UPGRADES: [(&str, &str); 3] = [
     ("AckCounted.data.by: number", "AckCounted.data.by: string"),
 ];
 
-const RELEASES: [&str; 10] = [
+const RELEASES: [&str; 11] = [
     "f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "410fba06", "869d3d05",
-    "c4c281b3",
+    "c4c281b3", "3faa378b",
 ];
 
 fn folder(release: &str) -> PathBuf {
@@ -153,6 +153,11 @@ fn the_exit_codes_and_json_fields_of_869d3d05_are_kept() {
 #[test]
 fn the_exit_codes_and_json_fields_of_c4c281b3_are_kept() {
     check_outputs("c4c281b3", &[]);
+}
+
+#[test]
+fn the_exit_codes_and_json_fields_of_3faa378b_are_kept() {
+    check_outputs("3faa378b", &[]);
 }
 
 #[test]

@@ -242,6 +242,7 @@ const VIEWS = {
   front: "#front [data-testid=stage]",
   table: "#front .board",
   gallery: "#front .gallery",
+  website: "#front [data-testid=visitors-page]",
   lab: "#app [data-testid=seek]",
   "lab's table": "#app [data-testid=table]",
   "lab's stage": "#app [data-testid=stage]:not([role=grid])",
@@ -260,7 +261,7 @@ const VIEWS = {
 
 test("the released addresses of the site open their views", async () => {
   const page = await visit("about:blank");
-  const routes = ["44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "c4c281b3"].flatMap((release) => fixture(`${release}/routes.json`));
+  const routes = ["44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "c4c281b3", "3faa378b"].flatMap((release) => fixture(`${release}/routes.json`));
   for (const { address, shows, server, text, seed, exercise, settings = {}, inputs } of routes) {
     await page.goto(SITE + address);
     await page.locator(VIEWS[shows]).first().waitFor();

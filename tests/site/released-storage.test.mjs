@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit, within } from "./browser.mjs";
-import { fixture } from "./released.mjs";
+import { fillStorage, fixture } from "./released.mjs";
 import { says, speedUp } from "./simple.mjs";
 
 const TASK = "survive-a-restart";
@@ -20,11 +20,15 @@ async function launch(page, address, values = {}) {
   await page.goto(`${origin}/school`);
   await page.evaluate(({ src, values }) => new Promise((onload) => {
     const succeed = () => "true";
+    window.reported = {};
     window.API = {
       LMSInitialize: succeed,
       LMSFinish: succeed,
       LMSCommit: succeed,
-      LMSSetValue: succeed,
+      LMSSetValue(name, value) {
+        window.reported[name] = value;
+        return "true";
+      },
       LMSGetValue: (name) => values[name] ?? "",
       LMSGetLastError: () => "0",
     };
@@ -72,21 +76,14 @@ test("a released SCORM record resumes from its longer part", async () => {
   await page.context().close();
 });
 
-/** Runs in the page: fills the browser's storage as a release left it. Bytes are in Base64. */
-async function fillStorage({ localStorage: texts, database: { name, version, stores } }) {
-  Object.assign(localStorage, texts);
-  const request = indexedDB.open(name, version);
-  request.onupgradeneeded = () => {
-    for (const [storeName, values] of Object.entries(stores)) {
-      const store = request.result.createObjectStore(storeName);
-      for (const [key, value] of Object.entries(values)) {
-        store.put(typeof value === "string" ? Uint8Array.from(atob(value), (letter) => letter.charCodeAt(0)) : value, key);
-      }
-    }
-  };
-  await new Promise((resolve) => (request.onsuccess = resolve));
-  request.result.close();
-}
+test("a released SCORM record of version 2 keeps its finished lesson and its score", async () => {
+  const page = await visit("about:blank");
+  const { suspendData } = fixture("3faa378b/storage.json");
+  const course = await launch(page, "scorm.html?exercises=waiting-for-some", { "cmi.suspend_data": suspendData });
+  await within(course)("judged-vanished").waitFor();
+  await until(() => page.evaluate(() => window.reported["cmi.core.score.raw"] === "100"), "the score is reported");
+  await page.context().close();
+});
 
 /** Runs in the page: the keys of a database's records. */
 async function recordIds(name) {
@@ -103,8 +100,7 @@ const cluster = fixture("c4c281b3/storage.json");
 for (const [where, isSameTab] of [["in its tab", true], ["at the next visit", false]]) {
   test(`a released cluster of the front page continues ${where}, and is saved again`, async () => {
     const page = await visit(`${origin}/school`);
-    await page.evaluate(fillStorage, cluster);
-    await page.evaluate((texts) => Object.assign(sessionStorage, texts), isSameTab ? cluster.sessionStorage : {});
+    await page.evaluate(fillStorage, { ...cluster, sessionStorage: isSameTab ? cluster.sessionStorage : {}, databases: [cluster.database] });
     await page.goto(`${origin}/site/index.html`);
     if (!isSameTab) {
       await page.getByTestId("saved-open").click();

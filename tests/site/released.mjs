@@ -15,3 +15,23 @@ export function matches(value, pattern) {
   }
   return value === pattern || pattern === `<${typeof value}>`;
 }
+
+/** Runs in the page: fills the browser's storage as a release left it. A text in a database stands for bytes, in Base64. */
+export async function fillStorage(storage) {
+  Object.assign(localStorage, storage.localStorage);
+  Object.assign(sessionStorage, storage.sessionStorage);
+  const decode = (text) => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
+  for (const { name, version, stores } of storage.databases) {
+    const request = indexedDB.open(name, version);
+    request.onupgradeneeded = () => {
+      for (const [storeName, values] of Object.entries(stores)) {
+        const store = request.result.createObjectStore(storeName);
+        for (const [key, value] of Object.entries(values)) {
+          store.put(typeof value === "string" ? decode(value) : value, key);
+        }
+      }
+    };
+    await new Promise((resolve) => (request.onsuccess = resolve));
+    request.result.close();
+  }
+}

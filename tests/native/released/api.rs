@@ -1,10 +1,12 @@
 //! The public Rust interface of all releases. Each line of the fixture uses one path, field, variant or signature, or
 //! builds one struct, so a break is a compiler error on that line.
 
+use replicarium::ServiceVerdict;
 use replicarium::check::Invariant;
 use replicarium::replication::{Acks, Policy};
 use replicarium::report::{MetricsReport, TroubleWord};
 use replicarium::session::{Counted, Scenario, Session, Trouble};
+use replicarium::sim::ServerId;
 
 #[allow(unused, irrefutable_let_patterns, clippy::all, clippy::pedantic, reason = "it is only compiled")]
 mod uses {
@@ -17,6 +19,16 @@ mod uses {
 const _: fn() = replicarium::app::mount;
 #[cfg(feature = "solution")]
 const _: Option<(replicarium::replication::student::Student, replicarium::replication::solution::Solution)> = None;
+
+// The type of a service's row has no public path, so the fixture can't name its fields.
+const _: fn(&Session) = |session| {
+    for row in session.service_rows() {
+        let _: (&str, ServiceVerdict, &str) = (&row.name, row.verdict, &row.reason);
+        for point in &row.single_points {
+            let _: (ServerId, ServiceVerdict, &str) = (point.server, point.trouble.verdict, &point.trouble.cause);
+        }
+    }
+};
 
 fn run(slug: &str) -> Session {
     let scenario = Scenario::by_slug(slug).expect("it is built in");

@@ -7,8 +7,9 @@ use replicarium::world::{Command, Placement};
 
 use super::runs::{self, RecordedRun, STEP_MS};
 use super::{
-    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_869D3D05, ENGINE_OF_15777D78, ENGINE_OF_444882F7, ENGINE_OF_C4C281B3,
-    ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names, moment, text, timed,
+    EARLIER_ENGINE, ENGINE_OF_3FAA378B, ENGINE_OF_44D605F6, ENGINE_OF_869D3D05, ENGINE_OF_15777D78, ENGINE_OF_444882F7,
+    ENGINE_OF_C4C281B3, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names, moment, text,
+    timed,
 };
 
 fn open(name: &str) -> Session {
@@ -83,6 +84,11 @@ fn links_of_869d3d05_restore_one_file_and_keep_their_revisions() {
 #[test]
 fn a_link_of_c4c281b3_takes_over_one_file() {
     check("c4c281b3", runs::c4c281b3::runs(), |notice| assert_notice_names(notice, ENGINE_OF_C4C281B3));
+}
+
+#[test]
+fn links_of_3faa378b_hold_the_same_commands_for_services() {
+    check("3faa378b", runs::r3faa378b::runs(), |notice| assert_notice_names(notice, ENGINE_OF_3FAA378B));
 }
 
 #[test]

@@ -58,6 +58,7 @@ fn stories_meet_their_expectations_at_every_step() {
     check("15777d78/scenarios", 27, false);
     check("869d3d05/scenarios", 2, false);
     check("c4c281b3/scenarios", 3, false);
+    check("3faa378b/scenarios", 3, false);
 }
 
 #[test]
@@ -68,6 +69,7 @@ fn keywords_that_no_built_in_scenario_uses_still_work() {
     check("410fba06/own-scenarios", 2, false);
     check("869d3d05/own-scenarios", 2, false);
     check("c4c281b3/own-scenarios", 3, false);
+    check("3faa378b/own-scenarios", 5, false);
     let scenario = parse("fda7da14/own-scenarios/primary-replica.toml");
     for number in 1..=3 {
         scenario.varied(Some(number)).unwrap_or_else(|error| panic!("{error}"));

@@ -1,11 +1,12 @@
 //! Frozen exercises, each with a submission that solved it.
 
-use replicarium::exercise::{ENGINE_VERSION, Exercise, Submission, assigned_seed, grade};
+use replicarium::exercise::{ENGINE_VERSION, Exercise, Outline, Submission, assigned_seed, grade};
 use replicarium::sim::{ServerId, Span, Time};
 use replicarium::world::Command;
 
 use super::{
-    ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, assert_notice_names, text,
+    ENGINE_OF_3FAA378B, ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14,
+    assert_notice_names, text,
 };
 
 fn open(id: &str) -> (Exercise, Submission) {
@@ -73,6 +74,14 @@ fn a_submission_graded_at_the_worst_moment_gets_the_same_points() {
 }
 
 #[test]
+fn a_submission_graded_by_the_capacity_of_a_service_gets_the_same_points() {
+    let (exercise, submission) = open_of("3faa378b", "keep-the-website-up");
+    let graded = grade(&exercise, &submission).expect("it is graded");
+    assert_eq!((submission.revision, graded.score, graded.maximum, graded.passed), (2, 7, 7, true));
+    assert_notice_names(submission.engine_notice(), ENGINE_OF_3FAA378B);
+}
+
+#[test]
 fn submissions_keep_their_commands_settings_and_answers() {
     let commands = open("lose-an-ok").1.commands;
     let times: Vec<Time> = commands.iter().map(|timed| timed.at).collect();
@@ -102,6 +111,19 @@ fn an_assigned_submission_keeps_its_student_and_its_variant() {
 }
 
 #[test]
+fn a_submission_keeps_that_it_follows_another_student_id() {
+    let file = text("3faa378b/submissions/second-id.toml");
+    let (_, provenance) = Submission::read_with_provenance("a.toml", &file).expect("it opens");
+    assert_eq!((provenance.student.as_deref(), provenance.follows_other_id), (Some("s2"), true));
+}
+
+#[test]
+fn a_course_keeps_the_lesson_that_a_challenge_needs() {
+    let outline = Outline::read("course.toml", &text("3faa378b/course/course.toml")).expect("it opens");
+    assert_eq!(outline.needs("keep-the-website-up"), Some("redundancy-for-speed"));
+}
+
+#[test]
 fn an_exercise_of_version_2_is_graded_and_saved_again() {
     let exercise = Exercise::parse("a.toml", &text("formats/exercise-2.toml")).expect("it opens");
     let copy = exercise.student_copy().expect("it can be saved");
@@ -123,6 +145,13 @@ fn a_lesson_keeps_its_pauses_and_its_task() {
     let task = plan.practice.expect("a task");
     assert_eq!(task.solve(10).expect("a solution")[0].label, "Crash S1");
     assert_eq!(task.actions[1].design.as_ref().expect("a design").settings.servers.len(), 2);
+}
+
+#[test]
+fn a_lesson_may_link_to_the_website() {
+    let file = text("3faa378b/exercises/redundancy-for-speed.toml");
+    let lesson = Exercise::parse("a.toml", &file).expect("it opens");
+    assert!(lesson.student_copy().expect("it can be saved").contains("(#/website)"));
 }
 
 #[test]

@@ -6,6 +6,7 @@ pub mod f00cbcb;
 pub mod fa610d4f;
 pub mod fda7da14;
 pub mod r15777d78;
+pub mod r3faa378b;
 pub mod r444882f7;
 pub mod r44d605f6;
 pub mod r869d3d05;

@@ -1,0 +1,269 @@
+// The whole storage of a browser in which a visitor used every part of release 3faa378b.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { dist, folder, serve, until, visit } from "./browser.mjs";
+import { fillStorage, fixture } from "./released.mjs";
+import { says, speedUp } from "./simple.mjs";
+
+const { origin } = await serve({ "/site/": folder(dist), "/blank": () => "<!doctype html><title>Blank</title>" }, { hasIndex: false });
+const HOME = `${origin}/site/index.html`;
+
+async function click(page, ...ids) {
+  for (const id of ids) {
+    await page.evaluate(() => globalThis.probe.idle());
+    await page.getByTestId(id).click();
+  }
+}
+
+const shows = (page, id, pattern) => says(page.getByTestId(id), pattern);
+
+async function write(page, button, name) {
+  await click(page, button);
+  await page.getByTestId("file-name").fill(name);
+  await page.getByTestId("file-text").fill("Later words");
+  await click(page, "file-write");
+  await shows(page, `copy-S2-${name}`, /Later words/);
+}
+
+/** Checks the first caption of the open run, and replaces it. */
+async function replaceCaption(page, buttons, expected, text) {
+  await click(page, ...buttons);
+  const step = page.getByTestId("demo-step-1");
+  assert.equal(await step.inputValue(), expected);
+  await step.fill(text);
+  await page.keyboard.press("Escape");
+  await page.locator("dialog[open]").waitFor({ state: "detached" });
+}
+
+const FRONT_CAPTIONS = ["caption-open"];
+const LAB_CAPTIONS = ["more", "caption-open"];
+
+/** Waits until the browser's local storage has a text. */
+function stored(page, text) {
+  return until(() => page.evaluate((text) => Object.values(localStorage).some((value) => value.includes(text)), text), `"${text}" is stored`);
+}
+
+/** Runs in the page: the title and the number of branches of each run in a database. */
+async function listRuns(name) {
+  const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+  const database = await result(indexedDB.open(name));
+  const entries = await result(database.transaction("runs").objectStore("runs").getAll());
+  database.close();
+  return entries.map(([title, branches]) => `${title} (${branches})`).join("\n");
+}
+
+function listed(page, database, pattern) {
+  return until(async () => pattern.test(await page.evaluate(listRuns, database)), `${database} lists ${pattern}`);
+}
+
+/** Opens the saved cluster that has this file. Its title may have no room for the file's name. */
+async function openCluster(page, file, title = file) {
+  await page.goto(HOME);
+  const list = page.getByTestId("saved-dates");
+  await list.selectOption({ label: await list.locator("option", { hasText: title }).textContent() });
+  await click(page, "saved-open");
+  await page.getByTestId(`file-${file}`).waitFor();
+  await speedUp(page);
+}
+
+async function openRun(page, title) {
+  await click(page, "runs");
+  await page.locator(".kept-runs").getByRole("button", { name: `Open ${title}` }).click();
+  await page.locator("dialog[open]").waitFor({ state: "detached" });
+}
+
+// Each piece says what the visitor did. `use` checks that work and changes it, and `reopen` finds the change in a new tab.
+const PIECES = {
+  // Wrote mine.txt, captioned that, killed S1, and took the kill back.
+  "the front page's cluster in its tab": {
+    async use(page) {
+      await page.goto(HOME);
+      await shows(page, "copy-S1-mine.txt", /My own words/);
+      await speedUp(page);
+      await click(page, "redo");
+      await shows(page, "copy-S1-mine.txt", /gone/);
+      await write(page, "write", "after-mine.txt");
+      await replaceCaption(page, FRONT_CAPTIONS, "Three servers have my file.", "Edited on the front page");
+      await listed(page, "replicarium-free-play", /after-mine\.txt/);
+    },
+    async reopen(page) {
+      await openCluster(page, "after-mine.txt");
+      await replaceCaption(page, FRONT_CAPTIONS, "Edited on the front page", "Again");
+      await click(page, "undo");
+      await page.getByTestId("file-after-mine.txt").waitFor({ state: "detached" });
+      await click(page, "undo");
+      await shows(page, "copy-S1-mine.txt", /My own words/);
+    },
+  },
+
+  // Added an instance, shared the load, sent many visitors, added a third instance, and took that back.
+  "the website in its tab": {
+    async use(page) {
+      await page.goto(`${HOME}#/website`);
+      await shows(page, "wanted-website", /2/);
+      await shows(page, "traffic", /many/);
+      await shows(page, "visitors-page", /Meet at 7/);
+      await speedUp(page);
+      await click(page, "redo");
+      await shows(page, "wanted-website", /3/);
+      await write(page, "write", "after-website.txt");
+      await listed(page, "replicarium-free-play", /after-website\.txt/);
+    },
+    async reopen(page) {
+      await openCluster(page, "after-website.txt");
+      await shows(page, "wanted-website", /3/);
+      await shows(page, "traffic", /many/);
+    },
+  },
+
+  // Wrote first.txt, killed S2, took the kill back, and closed the tab.
+  "a cluster of an earlier visit": {
+    async use(page) {
+      await openCluster(page, "first.txt");
+      await shows(page, "copy-S2-first.txt", /An earlier visit/);
+      await click(page, "redo");
+      await shows(page, "copy-S2-first.txt", /gone/);
+      await click(page, "undo");
+      await shows(page, "copy-S2-first.txt", /An earlier visit/);
+      await write(page, "write", "after-first.txt");
+      await listed(page, "replicarium-free-play", /after-first\.txt/);
+    },
+    async reopen(page) {
+      await openCluster(page, "after-first.txt");
+      await shows(page, "copy-S2-first.txt", /An earlier visit/);
+    },
+  },
+
+  // Added an instance, wrote menu.txt, and closed the tab.
+  "a website of an earlier visit": {
+    async use(page) {
+      await openCluster(page, "menu.txt");
+      await shows(page, "copy-S1-menu.txt", /Tea and cake/);
+      await shows(page, "visitors-page", /Meet at 7/);
+      await write(page, "write", "after-menu.txt");
+      await listed(page, "replicarium-free-play", /website.*2 writes/);
+    },
+    async reopen(page) {
+      await openCluster(page, "after-menu.txt", /website.*2 writes/);
+      await shows(page, "copy-S1-menu.txt", /Tea and cake/);
+      await shows(page, "wanted-website", /2/);
+    },
+  },
+
+  // Made a Raft cluster of five servers, wrote order.txt, captioned that, and killed S5.
+  "the lab's own cluster in its tab": {
+    async use(page) {
+      await page.goto(`${HOME}?lab`);
+      await shows(page, "design-summary", /Raft on 5 servers/);
+      await shows(page, "copy-S1-order.txt", /Paid/);
+      await shows(page, "copy-S5-order.txt", /gone/);
+      await click(page, "play");
+      await write(page, "write-open", "after-order.txt");
+      await replaceCaption(page, LAB_CAPTIONS, "Five servers have the order.", "Edited in Orders");
+      await listed(page, "replicarium", /^Orders.*after-order\.txt/m);
+    },
+    async reopen(page) {
+      await page.goto(`${HOME}?lab`);
+      await openRun(page, "Orders");
+      await page.getByTestId("file-after-order.txt").waitFor();
+      await replaceCaption(page, LAB_CAPTIONS, "Edited in Orders", "Again");
+    },
+  },
+
+  // Killed S1, went back to the start, added a server, captioned that, and named the new branch.
+  "the lab's opening scenario with two branches": {
+    async use(page) {
+      await page.goto(`${HOME}?lab`);
+      await openRun(page, "Three copies, at work");
+      await shows(page, "branch-0", /lost/);
+      await shows(page, "branch-1", /Four servers/);
+      await page.getByTestId("server-S4").waitFor();
+      await replaceCaption(page, LAB_CAPTIONS, "A fourth server has joined.", "Edited at work");
+      await page.getByTestId("branch-0").locator(".branch-switch").click();
+      await page.getByTestId("server-S4").waitFor({ state: "detached" });
+      await click(page, "back", "button-S2");
+      await listed(page, "replicarium", /^Three copies, at work.*\(3\)$/m);
+    },
+    async reopen(page) {
+      await page.goto(`${HOME}?lab`);
+      await openRun(page, "Three copies, at work");
+      await page.getByTestId("branch-2").waitFor();
+      await page.getByTestId("branch-1").locator(".branch-switch").click();
+      await page.getByTestId("server-S4").waitFor();
+      await replaceCaption(page, LAB_CAPTIONS, "Edited at work", "Again");
+    },
+  },
+
+  // Began an exercise from the run with four servers, and gave it a title and a summary.
+  "the editor's draft": {
+    async use(page) {
+      await page.goto(`${HOME}#/editor`);
+      assert.equal(await page.getByTestId("edit-title").inputValue(), "Lose the draft");
+      await page.getByTestId("edit-goal").fill("Find the only copy.");
+      await stored(page, "Find the only copy.");
+    },
+    async reopen(page) {
+      await page.goto(`${HOME}#/editor`);
+      assert.equal(await page.getByTestId("edit-summary").inputValue(), "One server has the only copy.");
+      assert.equal(await page.getByTestId("edit-goal").inputValue(), "Find the only copy.");
+    },
+  },
+
+  // Put a comment above the first task's code.
+  "the workshop's code": {
+    async use(page) {
+      await page.goto(`${origin}/site/workshop/index.html`);
+      await says(page.locator(".cm-content"), /My first attempt/);
+      await page.locator(".cm-content").press("ControlOrMeta+Home");
+      await page.keyboard.insertText("// A later line.\n");
+      await stored(page, "A later line.");
+    },
+    async reopen(page) {
+      await page.goto(`${origin}/site/workshop/index.html`);
+      await says(page.locator(".cm-content"), /A later line.*My first attempt/s);
+    },
+  },
+
+  // Answered a lesson, solved the website's challenge, and made the first write of another challenge.
+  "the course's progress": {
+    async use(page) {
+      await page.goto(`${HOME}#/course/waiting-for-some`);
+      await page.getByTestId("judged-vanished").waitFor();
+      await page.goto(`${HOME}#/course/keep-the-website-up`);
+      await page.locator("[data-testid=grade][data-passed=true]").waitFor();
+      await page.goto(`${HOME}#/course/lose-an-ok`);
+      await shows(page, "given", /Write notes\.txt/);
+      await click(page, "hand-in");
+      await page.locator("[data-testid=grade][data-passed=false]").waitFor();
+    },
+    async reopen(page) {
+      await page.goto(`${HOME}#/course`);
+      await shows(page, "lesson-waiting-for-some", /finished, all correct/);
+      await shows(page, "challenge-keep-the-website-up", /solved/);
+      await shows(page, "challenge-lose-an-ok", /1 attempt/);
+    },
+  },
+};
+
+test("all the work in a released browser opens, continues, and is saved again", async () => {
+  const page = await visit(`${origin}/blank`, { width: 1440, height: 900 });
+  const context = page.context();
+  await page.evaluate(fillStorage, fixture("3faa378b/browser-storage.json"));
+  const named = (name) => (cause) => Promise.reject(new Error(`${name}: ${cause.message}`, { cause }));
+  for (const [name, { use }] of Object.entries(PIECES)) {
+    await use(page).catch(named(name));
+    await page.goto(`${origin}/blank`);
+  }
+  assert.deepEqual(page.complaints, []);
+  await page.close();
+
+  for (const [name, { reopen }] of Object.entries(PIECES)) {
+    const next = await visit(`${origin}/blank`, { context });
+    await reopen(next).catch(named(`${name}, reopened`));
+    assert.deepEqual(next.complaints, [], name);
+    await next.close();
+  }
+  await context.close();
+});
