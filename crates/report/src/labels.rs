@@ -1,7 +1,6 @@
 //! JSON labels for the enums that have no keywords in the scenario format.
 
 use replicarium_engine::notation::labels;
-use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Importance, MessageKind, OperationKind, OutcomeView, Role};
 use replicarium_session::Fulfilment;
 use replicarium_session::analysis::{Harm, Judgement, Landmark, Mood, Trouble};
@@ -175,18 +174,6 @@ labels!(
     "overloaded" => Overloaded = Trouble::Overloaded,
     /// A call succeeded, but so late that its client had sent it again.
     "slow" => Slow = Trouble::Slow,
-);
-labels!(
-    /// The state of a service.
-    ServiceVerdictLabel(ServiceVerdict):
-    /// Calls succeed, also after the kill of any one server.
-    "up" => Up = ServiceVerdict::Up,
-    /// Calls succeed, but the kill of one server would stop them.
-    "one failure from down" => AtRisk = ServiceVerdict::AtRisk,
-    /// It gets more calls than its active instances can serve.
-    "overloaded" => Overloaded = ServiceVerdict::Overloaded,
-    /// Calls fail, or wait for a failover.
-    "down" => Down = ServiceVerdict::Down,
 );
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]

@@ -42,7 +42,7 @@ pub use export::{figures_csv, json_lines, write_events, write_json_lines};
 pub use grade::{CriterionReport, GradeReport};
 pub use labels::{
     FulfilmentLabel, HarmLabel, ImportanceLabel, JudgementLabel, LandmarkLabel, MessageLabel, MoodLabel,
-    OperationLabel, OutcomeLabel, RoleLabel, ServiceVerdictLabel, TroubleLabel,
+    OperationLabel, OutcomeLabel, RoleLabel, TroubleLabel,
 };
 pub use ledger::{CopyReport, LedgerReport, LedgerRowReport};
 pub use metrics::{
@@ -51,7 +51,7 @@ pub use metrics::{
 };
 pub use names::NameReport;
 use replicarium_engine::sim::{NodeId, Span, Time};
-pub use replicarium_scenario::{Health, StatusLabel, VerdictLabel};
+pub use replicarium_scenario::{Health, ServiceVerdictLabel, StatusLabel, VerdictLabel};
 pub use scenario::{ScenarioReport, TryReport};
 pub use search::{CounterexampleReport, CoverageReport, SearchRemedyReport, SearchReport, SearchStepReport};
 pub use service::{ServiceReport, SinglePointReport};

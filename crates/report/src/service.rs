@@ -2,10 +2,9 @@
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::ledger::SinglePoint;
+use replicarium_scenario::ServiceVerdictLabel;
 use replicarium_session::Session;
 use serde::Serialize;
-
-use super::labels::ServiceVerdictLabel;
 
 /// A service, and the verdict on it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -3,7 +3,7 @@
 use replicarium_consistency::Level;
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{ServerId, Span};
-use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
 use replicarium_engine::world::{OperationKind, ServerStatus};
 
 /// What can be counted, from the beginning of the world.
@@ -254,5 +254,12 @@ pub enum Condition {
         file: String,
         /// The version; 0 for none.
         version: u64,
+    },
+    /// A service has this verdict.
+    ServiceVerdict {
+        /// The name of the service.
+        service: String,
+        /// The verdict.
+        verdict: ServiceVerdict,
     },
 }

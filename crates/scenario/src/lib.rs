@@ -53,7 +53,7 @@ pub use sections::step::{Highlight, StepEvent, StepMoment, StoryStep};
 pub use sections::tries::Try;
 pub use syntax::document::Override;
 pub use syntax::encoding::Decoded;
-pub use syntax::keywords::{Health, StatusLabel, VerdictLabel};
+pub use syntax::keywords::{Health, ServiceVerdictLabel, StatusLabel, VerdictLabel};
 pub use syntax::legacy::modern_key;
 pub use timed_command::TimedCommand;
 pub use typed_input::command::command_from_line;

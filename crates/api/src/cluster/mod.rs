@@ -8,7 +8,8 @@ use std::sync::{Arc, Mutex};
 
 use js_sys::{Error, Uint8Array};
 use replicarium_cluster::{Cluster as Inner, Request, Response};
-use replicarium_scenario::VerdictLabel;
+use replicarium_scenario::{ServiceVerdictLabel, VerdictLabel};
+use serde::Deserialize as _;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -256,8 +257,15 @@ impl Cluster {
 
     #[wasm_bindgen(js_name = expectVerdict)]
     pub fn expect_verdict(&self, file: &JsValue, verdict: &JsValue) -> Result<(), Failure> {
-        let verdict: VerdictLabel = serde_json::from_value(text(verdict, "the verdict")?.into()).map_err(error)?;
-        self.run(|cluster| Ok(cluster.expect_verdict(&text(file, FILE)?, verdict.into())?))
+        let name = text(file, FILE)?;
+        let word = serde_json::Value::from(text(verdict, "the verdict")?);
+        let of_service = ServiceVerdictLabel::deserialize(&word);
+        self.run(|cluster| {
+            if of_service.is_ok() || cluster.session().world().describe_service(&name).is_some() {
+                return Ok(cluster.expect_service_verdict(&name, of_service.map_err(error)?.into())?);
+            }
+            Ok(cluster.expect_verdict(&name, VerdictLabel::deserialize(&word).map_err(error)?.into())?)
+        })
     }
 
     #[wasm_bindgen(js_name = expectRead)]

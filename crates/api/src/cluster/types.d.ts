@@ -209,6 +209,8 @@ export class Cluster {
     verdict(file: string): VerdictLabel;
     /** Throws the ledger's reason unless a file has this verdict. */
     expectVerdict(file: string, verdict: VerdictLabel | "lost"): void;
+    /** Throws the ledger's reason unless a service has this verdict. */
+    expectVerdict(service: string, verdict: ServiceVerdictLabel): void;
     /** Reads a file, and throws unless it has this text or these bytes. */
     expectRead(file: string, contents: string | Uint8Array): void;
     /** Like `assert`, but its error has the link to the run. */

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use replicarium_engine::check::Oracle as _;
-use replicarium_engine::world::ledger::ServiceVerdict;
+use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict};
 use replicarium_engine::world::{Command, CommandError, ServiceDescription};
 use replicarium_scenario::toml_string;
 
@@ -154,7 +154,17 @@ impl Cluster {
 
     /// The ledger's verdict on a service now. It comes from trial calls and kills in copies of the cluster.
     pub fn service_verdict(&self, service: &str) -> Result<ServiceVerdict, Error> {
-        Ok(self.session.service_row(service).ok_or_else(|| self.unknown_service(service))?.verdict)
+        Ok(self.service_row(service)?.verdict)
+    }
+
+    /// Fails with the ledger's reason unless a service has this verdict.
+    pub fn expect_service_verdict(&self, service: &str, expected: ServiceVerdict) -> Result<(), Error> {
+        let row = self.service_row(service)?;
+        self.ensure(row.verdict == expected, &format!("{service} should be {expected}, but {}", row.reason))
+    }
+
+    fn service_row(&self, service: &str) -> Result<ServiceRow, Error> {
+        self.session.service_row(service).ok_or_else(|| self.unknown_service(service))
     }
 
     fn wait_for_service(&mut self, service: &str) -> Result<(), Error> {

@@ -114,13 +114,22 @@ macro_rules! read_labels {
             }
         }
 
-        impl<'de> serde::Deserialize<'de> for $name {
-            fn deserialize<D: serde::de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                let label = |word: &str| match word {
+        #[allow(dead_code, reason = "only the schema lists the aliases")]
+        impl $name {
+            pub(crate) const WORDS: &'static [&'static str] = &[$($word),+];
+            pub(crate) const ALIASES: &'static [&'static str] = &[$($($alias,)*)+];
+
+            pub(crate) fn from_word(word: &str) -> Option<Self> {
+                match word {
                     $($word $(| $alias)* => Some(Self::$variant),)+
                     _ => None,
-                };
-                $crate::notation::word(deserializer, &[$($word),+], label)
+                }
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $name {
+            fn deserialize<D: serde::de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                $crate::notation::word(deserializer, Self::WORDS, Self::from_word)
             }
         }
 

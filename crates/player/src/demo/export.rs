@@ -105,7 +105,7 @@ impl Exporter {
                 return Ok(Some(Export { session, is_original: true, is_story, omissions: Vec::new() }));
             }
             Phase::Finishing => {
-                self.outcome = outcome::expectations(&session.view());
+                self.outcome = outcome::expectations(&session);
                 if session.refused() > 0 || session.chaos().began.is_some() {
                     self.start_filtering(&session);
                 } else {
@@ -118,7 +118,7 @@ impl Exporter {
                 self.start_checking(&session)?;
             }
             Phase::Checking => {
-                let replayed = BTreeSet::from_iter(outcome::expectations(&session.view()));
+                let replayed = BTreeSet::from_iter(outcome::expectations(&session));
                 if !self.outcome.iter().all(|fact| replayed.contains(fact)) {
                     return Err(ExportError::OtherOutcome);
                 }

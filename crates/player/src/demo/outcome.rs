@@ -3,16 +3,22 @@
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::world::View;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_scenario::{Counted, StatusLabel, VerdictLabel, toml_string};
+use replicarium_scenario::{Counted, ServiceVerdictLabel, StatusLabel, VerdictLabel, toml_string};
+use replicarium_session::Session;
 
 /// Longer contents are not repeated in an expectation.
 const TEXT_LIMIT_BYTES: usize = 200;
 
 /// The fields of each `[[expect]]` table, the most important first.
-pub(super) fn expectations(view: &View) -> Vec<String> {
+pub(super) fn expectations(session: &Session) -> Vec<String> {
+    let view = &session.view();
     let rows = &view.ledger.rows;
     let lost = rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged).count();
     let mut all = vec![format!("count = \"{}\"\nat_least = {lost}\nat_most = {lost}", Counted::LostFiles.words())];
+    for service in session.service_rows() {
+        let verdict = ServiceVerdictLabel::from(&service.verdict).as_str();
+        all.push(format!("service = {}\nverdict = \"{verdict}\"", toml_string(&service.name)));
+    }
     all.extend(view.coordinator.primary.map(|primary| format!("primary = \"{primary}\"")));
     for row in rows {
         all.push(of_file(row, &format!("verdict = \"{}\"", VerdictLabel::from(&row.verdict).as_str())));

@@ -151,6 +151,18 @@ fn the_protocol_of_an_exported_design_can_be_changed() {
 }
 
 #[test]
+fn an_export_expects_the_verdict_of_each_service() {
+    let mut session =
+        open("version = 2\nservices = [{ name = 'web', instances = 3 }, { name = 'api', servers = ['S1'] }]");
+    session.apply(KILL).unwrap();
+    wait(&mut session, 1_000);
+    let exported = round_trip(&session);
+    let expected: Vec<String> =
+        exported.session.scenario().expectations.iter().map(|one| one.condition.says()).collect();
+    assert_eq!(expected[1..3], ["api is down", "web is up"]);
+}
+
+#[test]
 fn texts_are_kept_and_a_picture_is_named() {
     let mut session = free_play();
     session.apply(write("essay.txt", "\"Grüße\"\r\n".repeat(2_000).as_bytes())).unwrap();

@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 use crate::condition::{Condition, Counted, Expectation, RecoveryMeasure};
 use crate::error::Problem;
-use crate::syntax::keywords::{Health, StatusLabel, VerdictLabel};
+use crate::syntax::keywords::{Health, ServiceVerdictLabel, StatusLabel, VerdictLabel};
 
 /// An expectation, checked at a given time or at the end. Each entry has one of the conditions `verdict`,
 /// `acknowledged`, `read`, `copies`, `health`, `text`, `version`, `primary`, `primaries`, `epoch`, `in_sync`, `status`,
@@ -25,12 +25,14 @@ pub struct ExpectForm {
     /// Why the condition should hold. Shown to the reader.
     because: Option<String>,
     /// The file that `verdict`, `acknowledged`, `read`, `copies`, `health`, `text` and `version` apply to. A verdict
-    /// without a file applies to every file.
+    /// without a file or a service applies to every file.
     file: Option<String>,
+    /// The service that `verdict` applies to.
+    service: Option<String>,
     /// The server that `health`, `text`, `version`, `epoch`, `status`, `log` and `committed` apply to.
     server: Option<ServerName>,
-    /// The ledger's verdict on the file.
-    verdict: Option<VerdictLabel>,
+    /// The ledger's verdict on the file or the service.
+    verdict: Option<VerdictForm>,
     /// The last acknowledged version of the file.
     acknowledged: Option<Count>,
     /// The version that the last finished read returned, or 0 if the file was not found.
@@ -99,6 +101,40 @@ words!(
     "read your writes" => Level::ReadYourWrites,
     "monotonic reads" => Level::MonotonicReads,
 );
+
+/// The verdict on a file or on a service. No word is both.
+#[derive(Clone, Copy, Debug)]
+enum VerdictForm {
+    File(VerdictLabel),
+    Service(ServiceVerdictLabel),
+}
+
+impl VerdictForm {
+    fn words() -> Vec<&'static str> {
+        [VerdictLabel::WORDS, ServiceVerdictLabel::WORDS].concat()
+    }
+}
+
+impl<'de> Deserialize<'de> for VerdictForm {
+    fn deserialize<D: serde::de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        word(deserializer, &Self::words(), |text| match VerdictLabel::from_word(text) {
+            Some(label) => Some(Self::File(label)),
+            None => ServiceVerdictLabel::from_word(text).map(Self::Service),
+        })
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for VerdictForm {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "VerdictLabel".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        let words = [VerdictLabel::WORDS, VerdictLabel::ALIASES, ServiceVerdictLabel::WORDS].concat();
+        schemars::json_schema!({ "type": "string", "enum": words })
+    }
+}
 
 /// A server or none.
 #[derive(Clone, Copy, Debug)]
@@ -217,7 +253,7 @@ impl ExpectForm {
         };
         let mut conditions = Vec::new();
         if let Some(verdict) = self.verdict {
-            conditions.push(Condition::Verdict { file: self.file.clone(), verdict: verdict.into() });
+            conditions.push(self.verdict_condition(field, verdict)?);
         }
         if let Some(Whole(version)) = self.acknowledged {
             conditions.push(Condition::Acknowledged { file: file("acknowledged")?, version });
@@ -296,6 +332,26 @@ impl ExpectForm {
         Ok(conditions)
     }
 
+    fn verdict_condition(&self, field: &str, verdict: VerdictForm) -> Result<Condition, Problem> {
+        let message = match (verdict, &self.service) {
+            (VerdictForm::File(label), None) => {
+                return Ok(Condition::Verdict { file: self.file.clone(), verdict: label.into() });
+            }
+            (VerdictForm::Service(label), Some(service)) => {
+                return Ok(Condition::ServiceVerdict { service: service.clone(), verdict: label.into() });
+            }
+            (VerdictForm::File(_), Some(_)) => {
+                let words: Vec<String> = ServiceVerdictLabel::WORDS.iter().map(|word| format!("\"{word}\"")).collect();
+                format!("expected the verdict of a service, which is {}", words.join(" or "))
+            }
+            (VerdictForm::Service(label), None) => {
+                let name = self.file.as_deref().unwrap_or("web");
+                format!("only a service can be \"{}\"; name it as in service = {name:?}", label.as_str())
+            }
+        };
+        Err(Problem::new(format!("{field}.verdict"), message))
+    }
+
     fn time_bounds(&self, field: &str, of: &str) -> Result<(Option<Span>, Option<Span>), Problem> {
         if self.least.is_none() && self.most.is_none() {
             return Err(Problem::new(format!("{field}.{of}"), "expected least or most in the same entry"));
@@ -331,6 +387,7 @@ impl ExpectForm {
         let of_count = matches!(condition, Condition::Count { .. });
         let strays = [
             ("file", self.file.is_some() && !of_file),
+            ("service", self.service.is_some() && self.verdict.is_none()),
             ("server", self.server.is_some() && !of_server),
             ("percentile", self.percentile.is_some() && !of_latency),
             ("least", self.least.is_some() && !of_latency && self.recovery.is_none()),

@@ -4,7 +4,7 @@ use replicarium_engine::check::CopyHealth;
 use replicarium_engine::client::{Arrivals, ReadTarget};
 use replicarium_engine::notation::{read_labels, word, words};
 use replicarium_engine::replication::ProtocolKind;
-use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
 use replicarium_engine::world::{Direction, ServerStatus};
 use serde::Deserialize;
 use serde::de::Deserializer;
@@ -46,6 +46,18 @@ read_labels!(
     "pending" => Pending,
     /// A client deleted the file.
     "deleted" => Deleted,
+);
+read_labels!(
+    /// The state of a service.
+    ServiceVerdictLabel(ServiceVerdict):
+    /// Calls succeed, also after the kill of any one server.
+    "up" => Up,
+    /// Calls succeed, but the kill of one server would stop them.
+    "one failure from down" => AtRisk,
+    /// It gets more calls than its active instances can serve.
+    "overloaded" => Overloaded,
+    /// Calls fail, or wait for a failover.
+    "down" => Down,
 );
 read_labels!(
     /// How a copy compares with the last acknowledged version of its file.

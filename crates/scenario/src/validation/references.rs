@@ -23,6 +23,7 @@ struct Known<'a> {
     zones: BTreeSet<ZoneId>,
     files: BTreeSet<&'a str>,
     services: BTreeSet<&'a str>,
+    removed_services: BTreeSet<&'a str>,
 }
 
 /// Finds the first inconsistency in a scenario.
@@ -47,6 +48,7 @@ pub(crate) fn check(
         zones: settings.servers.iter().copied().collect(),
         files: scenario.files.iter().map(|(name, _, _)| name.as_str()).collect(),
         services: services.iter().map(|service| service.name.as_str()).collect(),
+        removed_services: BTreeSet::new(),
     };
     let mut before = Time::ZERO;
     for (field, timed) in plan.iter().zip(&scenario.plan) {
@@ -145,6 +147,7 @@ impl<'a> Known<'a> {
             }
             Command::RemoveService { service } => {
                 self.services.remove(service.as_str());
+                self.removed_services.insert(service);
             }
             _ => {}
         }
@@ -406,6 +409,13 @@ impl<'a> Known<'a> {
         let of_file = |file: &str| self.file(file).map_err(|message| ("file", message));
         let of_server = |server: ServerId| self.server(server).map_err(|message| ("server", message));
         match condition {
+            Condition::Verdict { file: Some(name), .. } if self.is_service(name) && self.file(name).is_err() => Err((
+                "file",
+                format!("{name} is a service; expect its verdict as in service = {name:?}, verdict = \"up\""),
+            )),
+            // The condition may be checked before the removal.
+            Condition::ServiceVerdict { service, .. } if self.removed_services.contains(service.as_str()) => Ok(()),
+            Condition::ServiceVerdict { service, .. } => self.service(service).map_err(|message| ("service", message)),
             Condition::Verdict { file: Some(file), .. }
             | Condition::Consistency { file: Some(file), .. }
             | Condition::Acknowledged { file, .. }

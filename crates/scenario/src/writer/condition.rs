@@ -9,7 +9,7 @@ use serde::Deserialize;
 use crate::condition::Condition;
 use crate::sections::expect::{ExpectForm, LevelWord, OperationWord, RecoveryWord};
 use crate::syntax::document::Document;
-use crate::syntax::keywords::{Health, StatusLabel, VerdictLabel};
+use crate::syntax::keywords::{Health, ServiceVerdictLabel, StatusLabel, VerdictLabel};
 use crate::writer::command::toml_string;
 use crate::writer::describe::describe;
 
@@ -39,6 +39,13 @@ impl Condition {
             Self::Verdict { file, verdict } => {
                 let file = file.as_ref().map_or_else(String::new, |file| format!("file = {}, ", toml_string(file)));
                 format!("{file}verdict = \"{}\"", VerdictLabel::from(verdict).as_str())
+            }
+            Self::ServiceVerdict { service, verdict } => {
+                format!(
+                    "service = {}, verdict = \"{}\"",
+                    toml_string(service),
+                    ServiceVerdictLabel::from(verdict).as_str()
+                )
             }
             Self::Acknowledged { file, version } => format!("file = {}, acknowledged = {version}", toml_string(file)),
             Self::Read { file, version } => format!("file = {}, read = {version}", toml_string(file)),
@@ -117,6 +124,7 @@ mod tests {
         let mut conditions: Vec<Condition> = own.map(|one| one.condition.clone()).collect();
         for text in [
             "primary = \"none\"",
+            "service = \"web\", verdict = \"one failure from down\"",
             "in_sync = [\"S1\", \"S3\"]",
             "file = \"a \\\"b\\\".txt\", read = 0",
             "file = \"a.txt\", server = \"S1\", text = \"one, two\\n\"",

@@ -67,6 +67,7 @@ pub(super) fn goal(condition: &Condition) -> String {
             let subject = if file.is_some() { "It" } else { "Every file" };
             format!("{subject} should {} {state}", if is_past { "have been" } else { "be" })
         }
+        Condition::ServiceVerdict { verdict, .. } => format!("It should be {verdict}"),
         Condition::Acknowledged { version: 0, .. } => "No write should have been acknowledged".to_owned(),
         Condition::Acknowledged { version, .. } => format!("The goal is v{version}"),
         Condition::Read { version: 0, .. } => "The last read should find no such file".to_owned(),

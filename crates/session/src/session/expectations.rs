@@ -11,6 +11,7 @@ use replicarium_engine::notation::shown;
 use replicarium_engine::replication::IS_SPLIT;
 use replicarium_engine::sim::{OperationId, ServerId, Span, Time};
 use replicarium_engine::text::quoted;
+use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Event, EventKind, OperationKind, OutcomeView, Recovery, Role, View};
 use replicarium_scenario::embedding::{describe, percent};
 use replicarium_scenario::{Condition, Counted, Expectation, Health, RecoveryMeasure, StatusLabel};
@@ -137,6 +138,7 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
                 (None, all) => (true, text::verdict_of_all(all.len(), *verdict)),
             }
         }
+        Condition::ServiceVerdict { service, verdict } => examine_service(session, service, *verdict),
         Condition::Acknowledged { file, version } => row(file).map_or_else(
             || no_file(file),
             |row| {
@@ -243,6 +245,13 @@ fn examine_server(session: &Session, view: &View, server: ServerId, condition: &
         (_, None) => return (false, Fact::Plain(format!("{server} is not in a group that elects its leader"))),
     };
     (found == *condition, Fact::Plain(describe(&found)))
+}
+
+fn examine_service(session: &Session, name: &str, expected: ServiceVerdict) -> (bool, Fact) {
+    match session.service_row(name) {
+        Some(row) => (row.verdict == expected, Fact::Named(format!("{name} is {}", row.verdict))),
+        None => (false, Fact::Named(format!("{name} does not exist"))),
+    }
 }
 
 fn examine_restorable(session: &Session, name: &str, expected: u64) -> (bool, Fact) {

@@ -1,6 +1,7 @@
 //! Services in a `Cluster`: their instances, their file, and their errors.
 
 mod analyses;
+mod expectations;
 mod load;
 
 use std::time::Duration;
