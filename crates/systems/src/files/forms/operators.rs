@@ -107,13 +107,11 @@ fn cloud_native(spec: Item, metadata: Item, extract: &mut Extract) {
     extract.suggest(spec.line, "primary_start_timeout", 0);
     postgresql(spec, "replica/enabled", extract);
     let min_synchronous = extract.number(spec.get("minSyncReplicas"), 0);
-    if standbys > 0 {
-        read_synchronous(spec, metadata, min_synchronous, extract);
-    }
+    read_synchronous(spec, metadata, min_synchronous, standbys, extract);
 }
 
 /// Translates CloudNativePG's synchronous replication into Patroni's settings.
-fn read_synchronous(spec: Item, metadata: Item, min_synchronous: usize, extract: &mut Extract) {
+fn read_synchronous(spec: Item, metadata: Item, min_synchronous: usize, standbys: usize, extract: &mut Extract) {
     let synchronous = spec.get("postgresql/synchronous");
     let count = synchronous.find("number").or(spec.find("maxSyncReplicas"));
     let Some(count) = count.filter(|count| count.text() != "0") else { return };
@@ -123,6 +121,10 @@ fn read_synchronous(spec: Item, metadata: Item, min_synchronous: usize, extract:
     } else {
         min_synchronous > 0
     };
+    // Only `synchronous` with required durability keeps waiting for standbys that don't exist.
+    if standbys == 0 && !(is_required && synchronous.exists()) {
+        return extract.warn(line, "Synchronous replication has no effect here, because one instance has no standby.");
+    }
     let annotation = metadata.get("annotations").members().find(|(key, _)| *key == "alpha.cnpg.io/failoverQuorum");
     let failover_quorum = annotation.map_or(synchronous.get("failoverQuorum"), |(_, value)| value);
     let checks_quorum = failover_quorum.text().eq_ignore_ascii_case("true");
