@@ -160,8 +160,28 @@ fn why_needs_no_name_if_only_one_file_has_a_problem() {
     assert!(why_at("1.5 s").out.starts_with("b: lost after it was acknowledged\n"));
     assert_eq!(
         why_at("3 s").refusal(),
-        "several files or services have a problem; name one after the scenario, such as \"a\" or \"b\""
+        "several files have a problem; name one after the scenario, such as \"a\" or \"b\""
     );
+}
+
+#[test]
+fn why_explains_the_worst_of_several_services_and_names_the_others() {
+    let scenario = crate::scratch("two-services.toml");
+    let text = "version = 2\nuntil = '3 s'
+        services = [{ name = 'web', servers = ['S1', 'S2'] }, { name = 'api', servers = ['S1', 'S3'] }]
+        at = [
+          { time = '0.5 s', crash = 'S1' },
+          { time = '0.5 s', call = 'web' },
+          { time = '0.5 s', call = 'api' },
+          { time = '2 s', crash = 'S3' },
+        ]";
+    std::fs::write(&scenario, text).unwrap();
+    for (time, start, other) in [("1.5 s", "web: slow", "\"api\""), ("3 s", "api: unavailable", "\"web\"")] {
+        let ended = replicarium(&["why", scenario.to_str().unwrap(), "--at", time]);
+        assert_eq!(ended.code, Some(0), "{}", ended.err);
+        assert!(ended.out.starts_with(start), "{}", ended.out);
+        assert!(ended.err.contains(other), "{}", ended.err);
+    }
 }
 
 #[test]

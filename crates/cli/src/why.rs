@@ -10,7 +10,7 @@ use replicarium_engine::text;
 use replicarium_engine::world::ServiceDescription;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_report::{RemedyReport, StepReport, TroubleLabel, WhyReport};
-use replicarium_session::analysis::{CauseSearch, Remedies, WhyError};
+use replicarium_session::analysis::{CauseSearch, Remedies, Trouble, WhyError};
 use replicarium_session::{HEADLESS_TITLE, Session};
 use serde::Serialize;
 
@@ -31,7 +31,8 @@ const NOT_EXAMINED: &str = "Earlier failures and other faults were not examined.
 pub struct Arguments {
     #[command(flatten)]
     choice: Choice,
-    /// The file or the service to explain. Defaults to the only one that has a problem.
+    /// The file or the service to explain. Defaults to the only file that has a problem, or else to the service with
+    /// the worst one.
     file: Option<String>,
     /// The random seed. Defaults to the seed of the link or scenario.
     #[arg(long, value_name = "S", value_parser = value::seed)]
@@ -101,7 +102,7 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     Ok(if explained.interrupted { ExitStatus::Interrupted } else { ExitStatus::Success })
 }
 
-/// The run's only file, or else the only one with a problem. None if no file has a problem.
+/// The run's only file, the only one with a problem, or the service with the worst. None if nothing has a problem.
 fn default_file(host: &dyn Host, session: &Session) -> Result<Option<String>> {
     let view = session.view();
     // A file whose first write reached no server has no row in the ledger.
@@ -119,21 +120,39 @@ fn default_file(host: &dyn Host, session: &Session) -> Result<Option<String>> {
         .filter(|file| CauseSearch::new(session, file).is_ok())
         .take(SUGGESTED_FILES_LIMIT)
         .collect();
-    // The explanation of a service includes that of its file.
-    let files_in_trouble = troubled.clone();
-    let reads_them_all = |service: &&ServiceDescription| {
-        files_in_trouble.iter().all(|file| service.reads.is_some_and(|read| session.file_name(read) == file))
-    };
-    let services = services.iter().filter(reads_them_all).map(|service| service.name.clone());
-    let services: Vec<String> = services.filter(|name| CauseSearch::new(session, name).is_ok()).collect();
-    if !services.is_empty() {
-        troubled = services;
-    }
     if troubled.len() > 1 {
         let names: Vec<String> = troubled.iter().map(|file| text::quoted(file)).collect();
-        bail!("several files or services have a problem; name one after the scenario, such as {}", names.join(" or "));
+        bail!("several files have a problem; name one after the scenario, such as {}", names.join(" or "));
     }
-    Ok(troubled.pop())
+    let file = troubled.pop();
+    let mut services = troubled_services(session, services);
+    // The explanation of a service includes that of its file.
+    let covers_file = |service: &ServiceDescription| {
+        file.as_ref().is_none_or(|file| service.reads.is_some_and(|read| session.file_name(read) == file))
+    };
+    let chosen = services.iter().position(covers_file).map(|index| services.remove(index).name);
+    if !services.is_empty() {
+        let names: Vec<String> = services.iter().map(|service| text::quoted(&service.name)).collect();
+        let others = text::listed(&names);
+        host.note(&format!("there is also a problem with {others}; to explain a service, name it after the scenario"));
+    }
+    Ok(chosen.or(file))
+}
+
+/// The services that have a problem, the worst first.
+fn troubled_services(session: &Session, services: Vec<ServiceDescription>) -> Vec<ServiceDescription> {
+    let ranked = |service: ServiceDescription| {
+        let rank = match CauseSearch::new(session, &service.name).ok()?.explanation().trouble {
+            Trouble::Unavailable => 0,
+            Trouble::Overloaded => 1,
+            Trouble::Slow => 3,
+            _ => 2,
+        };
+        Some((rank, service))
+    };
+    let mut troubled: Vec<_> = services.into_iter().filter_map(ranked).collect();
+    troubled.sort_by_key(|(rank, _)| *rank);
+    troubled.into_iter().map(|(_, service)| service).collect()
 }
 
 /// An explanation with the result of the search for a remedy.
