@@ -1,8 +1,8 @@
 //! Performs the membership's takeovers, and an operator's interventions in elections.
 
 use crate::event::{EventKind, MAIN_GROUP};
-use crate::replication::{Input, Instance, OperatorRequest};
-use crate::sim::{FileId, GroupId, ServerId};
+use crate::replication::{Input, Instance, OperatorRequest, majority};
+use crate::sim::{CoordinatorId, FileId, GroupId, NodeId, ServerId};
 use crate::world::command::Placement;
 use crate::world::command::error::CommandError;
 use crate::world::engine::World;
@@ -10,18 +10,60 @@ use crate::world::engine::World;
 impl World {
     pub(super) fn promote(&mut self, server: ServerId) -> Result<(), CommandError> {
         self.cluster.check_up(server)?;
+        let services = self.standby_groups(server);
         if self.cluster.elects_leader(MAIN_GROUP) {
-            if self.planner().possible_transfers(server).is_empty() {
+            if !self.planner().possible_transfers(server).is_empty() {
+                self.emit_as_cause(EventKind::TransferAsked { server });
+                self.transfer_leadership(server);
+            } else if services.is_empty() {
                 return Err(CommandError::NoTransfer(server));
             }
-            self.emit_as_cause(EventKind::TransferAsked { server });
-            self.transfer_leadership(server);
+            for group in services {
+                self.log.set_cause(None);
+                self.take_over(group, server, true);
+            }
             return Ok(());
         }
         self.emit_as_cause(EventKind::PromotionAsked { server });
+        let request = self.log.cause();
         self.transfer_leadership(server);
         self.promote_everywhere(MAIN_GROUP, server);
+        for group in services {
+            // That has already covered a service which was waiting for an operator.
+            if self.cluster.only_candidate(group) != Some(server) {
+                self.log.set_cause(request);
+                self.with_coordinators(|node, now, out| node.promote_in(now, group, server, out));
+            }
+        }
         Ok(())
+    }
+
+    /// The active–standby services that a promotion of this server makes it take over.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn promotable_services(&self, server: ServerId) -> Vec<String> {
+        let groups = self.standby_groups(server);
+        let is_promotable =
+            |name: &&str| self.cluster.find_service(name).is_ok_and(|(_, group)| groups.contains(&group));
+        self.service_names().filter(is_promotable).map(str::to_owned).collect()
+    }
+
+    /// A standby that the coordinator can't reach would stall the election, and so stop a service that works.
+    fn standby_groups(&self, server: ServerId) -> Vec<GroupId> {
+        let cluster = &self.cluster;
+        let reaches = |node: &CoordinatorId| cluster.can_communicate(server.into(), NodeId::Coordinator(*node));
+        if cluster.coordinators.running().filter(reaches).count() < majority(cluster.coordinators.ids().count()) {
+            return Vec::new();
+        }
+        let is_standby = |group: &GroupId| {
+            !cluster.shares_load(*group)
+                && cluster.instance_servers(*group).contains(&server)
+                && cluster.membership(*group).is_some_and(|membership| {
+                    membership.in_sync.contains(&server) && membership.primary != Some(server)
+                })
+        };
+        let groups = cluster.settings.services.iter().filter_map(|service| cluster.find_service(&service.name).ok());
+        groups.map(|(_, group)| group).filter(is_standby).collect()
     }
 
     fn transfer_leadership(&mut self, to: ServerId) {
