@@ -9,10 +9,10 @@ pub use replicarium_report::{
     MeasureReport, MessageLabel, MessageReport, MetricsReport, MetricsRow, MoodLabel, NameReport, OperationLabel,
     OperationReport, OperationsReport, OutcomeLabel, OutcomeReport, PartingReport, PolicyRow, ProgressReport,
     RecoveryReport, RemedyReport, RepairsReport, RoleLabel, ScenarioReport, SearchRemedyReport, SearchReport,
-    SearchStepReport, ServerGroupReport, ServerReport, ServiceReport, ServiceVerdictLabel, SharedReport, SiblingReport,
-    SinglePointReport, SituationReport, StatusLabel, StepReport, StoryStepReport, TimesReport, ToldReport,
-    TroubleLabel, TryReport, VerdictLabel, ViewReport, ViolationReport, WhyReport, WorldReport, figures_csv,
-    json_lines, milliseconds, node_name, span_milliseconds, write_events, write_json_lines,
+    SearchStepReport, ServerGroupReport, ServerReport, ServiceMetricsReport, ServiceReport, ServiceVerdictLabel,
+    SharedReport, SiblingReport, SinglePointReport, SituationReport, StatusLabel, StepReport, StoryStepReport,
+    TimesReport, ToldReport, TroubleLabel, TryReport, VerdictLabel, ViewReport, ViolationReport, WhyReport,
+    WorldReport, figures_csv, json_lines, milliseconds, node_name, span_milliseconds, write_events, write_json_lines,
 };
 pub use replicarium_report::{
     ConfigurationKeyReport, DatabaseRemedyReport, DatabaseReport, DatabaseRowReport, ImpactReport,

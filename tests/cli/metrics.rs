@@ -137,3 +137,20 @@ fn a_failed_read_does_not_mean_that_writes_never_recover() {
     let json = report(&["compare", "--set", "cluster.servers=5", "--json"], scenario);
     assert!(json.contains("\"faultToOk\"") && !json.contains("\"never\""), "{json}");
 }
+
+#[test]
+fn several_services_get_metrics_of_their_own() {
+    let scenario = crate::scratch("calls-by-service.toml");
+    let text = "version = 2\nuntil = '9 s'
+        services = [{ name = 'web', servers = ['S1'] }, { name = 'api', servers = ['S2'] }]
+        at = [{ time = '1 s', crash = 'S2' }, { time = '1 s', call = 'web' }, { time = '1 s', call = 'api' }]";
+    std::fs::write(&scenario, text).unwrap();
+    let scenario = scenario.to_str().unwrap();
+    let services = &crate::replicarium(&["run", scenario, "--json"]).json()["serviceMetrics"];
+    assert_eq!((&services[0]["name"], &services[0]["calls"]["ok"]), (&"web".into(), &1.into()));
+    assert_eq!((&services[1]["name"], &services[1]["calls"]["refused"]), (&"api".into(), &1.into()));
+    let out = crate::replicarium(&["run", scenario]).out;
+    let rows = out.lines().skip_while(|line| *line != "Calls by service").filter(|line| line.contains('%'));
+    let starts: Vec<String> = rows.map(|row| row.split_whitespace().take(5).collect::<Vec<_>>().join(" ")).collect();
+    assert_eq!(starts, ["web 100.00 % 1 0", "api 0.00 % 0 1"], "{out}");
+}

@@ -348,6 +348,12 @@ impl Session {
         self.read(|session| to_js(&MetricsReport::new(session)))
     }
 
+    /// The metrics of each service. `metrics()` combines the calls of all of them.
+    #[wasm_bindgen(js_name = serviceMetrics, unchecked_return_type = "ServiceMetricsReport[]")]
+    pub fn service_metrics(&self) -> Result<JsValue, Error> {
+        self.read(|session| to_js(&replicarium_report::ServiceMetricsReport::all(session)))
+    }
+
     /// The invariant violations so far, oldest first. A violation indicates a bug in the engine.
     #[wasm_bindgen(unchecked_return_type = "ViolationReport[]")]
     pub fn violations(&self) -> Result<JsValue, Error> {

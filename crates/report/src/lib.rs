@@ -47,7 +47,7 @@ pub use labels::{
 pub use ledger::{CopyReport, LedgerReport, LedgerRowReport};
 pub use metrics::{
     CopiesPoint, CopiesReport, FailoverReport, LagReport, MetricsReport, MetricsRow, OperationsReport, RepairsReport,
-    TimesReport,
+    ServiceMetricsReport, TimesReport,
 };
 pub use names::NameReport;
 use replicarium_engine::sim::{NodeId, Span, Time};

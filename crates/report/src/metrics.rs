@@ -1,6 +1,6 @@
 //! The metrics of a run.
 
-use replicarium_engine::check::{FailoverTimes, Metrics, Operations, Repairs, ReplicaLag, Times};
+use replicarium_engine::check::{FailoverTimes, Metrics, Operations, Repairs, ReplicaLag, ServiceMetrics, Times};
 use replicarium_session::Session;
 use serde::Serialize;
 
@@ -58,6 +58,38 @@ pub struct MetricsReport {
     pub rows: Vec<MetricsRow>,
 }
 
+/// The metrics of one service.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "api", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ServiceMetricsReport {
+    /// Its name.
+    pub name: String,
+    /// Its calls, including those of its traffic.
+    pub calls: OperationsReport,
+    /// How many of the successful calls returned a stale copy of its file.
+    pub stale_answers: u64,
+}
+
+impl ServiceMetricsReport {
+    /// The metrics of each service of a session.
+    #[must_use]
+    pub fn all(session: &Session) -> Vec<Self> {
+        session.service_metrics().iter().map(Self::from).collect()
+    }
+}
+
+impl From<&ServiceMetrics> for ServiceMetricsReport {
+    fn from(service: &ServiceMetrics) -> Self {
+        Self {
+            name: service.name.clone(),
+            calls: OperationsReport::from(&service.calls),
+            stale_answers: service.stale_answers,
+        }
+    }
+}
+
 /// One line of a table of metrics.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
@@ -84,7 +116,7 @@ pub struct OperationsReport {
     pub refused: u64,
     /// The number that ended with an unknown outcome.
     pub unknown: u64,
-    /// The total number of retries.
+    /// How often an operation was sent again, because it got no answer.
     pub retries: u64,
     /// The percentage of successes among the operations that have finished or hang. Omitted if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]

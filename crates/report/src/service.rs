@@ -1,7 +1,7 @@
 //! The ledger's lines about services.
 
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::ledger::SinglePoint;
+use replicarium_engine::world::ledger::{ServiceRow, SinglePoint};
 use replicarium_scenario::ServiceVerdictLabel;
 use replicarium_session::Session;
 use serde::Serialize;
@@ -49,12 +49,11 @@ impl ServiceReport {
     /// The reports of all services of a session.
     #[must_use]
     pub fn all(session: &Session) -> Vec<Self> {
-        session.world().service_names().filter_map(|name| Self::new(session, name)).collect()
+        session.service_rows().into_iter().filter_map(|row| Self::new(session, row)).collect()
     }
 
-    fn new(session: &Session, name: &str) -> Option<Self> {
-        let service = session.world().describe_service(name)?;
-        let row = session.service_row(name)?;
+    fn new(session: &Session, row: ServiceRow) -> Option<Self> {
+        let service = session.world().describe_service(&row.name)?;
         let ids = |servers: &[ServerId]| servers.iter().map(ToString::to_string).collect();
         let point = |point: SinglePoint| SinglePointReport {
             server: point.server.to_string(),

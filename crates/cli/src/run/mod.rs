@@ -13,8 +13,8 @@ use replicarium_consistency::formats::write_json_lines;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_report::{
     BackupReport, ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, NameReport,
-    RecoveryReport, ServiceReport, StoryStepReport, TryReport, ViolationReport, figures_csv, milliseconds,
-    span_milliseconds,
+    RecoveryReport, ServiceMetricsReport, ServiceReport, StoryStepReport, TryReport, ViolationReport, figures_csv,
+    milliseconds, span_milliseconds,
 };
 use replicarium_session::Session;
 use serde::Serialize;
@@ -107,6 +107,7 @@ pub struct RunReport {
     #[serde(skip)]
     warnings: Vec<String>,
     pub metrics: MetricsReport,
+    service_metrics: Vec<ServiceMetricsReport>,
     pub consistency: ConsistencySummary,
     expectations: Vec<ExpectationReport>,
     /// The steps of the scenario's story, if this is the run that they describe.
@@ -159,6 +160,7 @@ impl RunReport {
             unpromised_loss: session.invariants_caveat(),
             warnings: warnings::all(session),
             metrics: MetricsReport::new(session),
+            service_metrics: ServiceMetricsReport::all(session),
             consistency: ConsistencySummary::new(session),
             passed: end == RunEnd::Complete && failures.is_empty(),
             failures,

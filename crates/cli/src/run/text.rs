@@ -2,7 +2,7 @@
 
 use replicarium_consistency::Answer;
 use replicarium_engine::text::{counted, listed};
-use replicarium_report::{BackupReport, MetricsRow, OperationsReport, ViolationReport};
+use replicarium_report::{BackupReport, MetricsRow, OperationsReport, ServiceMetricsReport, ViolationReport};
 use replicarium_session::Session;
 
 use super::RunReport;
@@ -39,6 +39,7 @@ impl RunReport {
         lines.head("Metrics");
         let with_unit = |row: &MetricsRow| (row.label.clone(), format!("{} {}", row.value, row.unit));
         lines.append(&table::pairs(self.metrics.rows.iter().map(with_unit)));
+        self.add_service_metrics(&mut lines);
         self.add_limits(&mut lines);
         lines
     }
@@ -222,6 +223,30 @@ impl RunReport {
             };
             lines.append(&table::table(&["at", "invariant", "problem"], self.violations.iter().map(row)));
         }
+    }
+
+    /// The metrics above combine the calls of all services.
+    fn add_service_metrics(&self, lines: &mut Lines) {
+        if self.service_metrics.len() < 2 || self.metrics.calls.started == 0 {
+            return;
+        }
+        lines.head("Calls by service");
+        let row = |service: &ServiceMetricsReport| {
+            let calls = &service.calls;
+            let latency = |ms: f64| if calls.ok == 0 { "-".to_owned() } else { format!("{ms:.3} ms") };
+            vec![
+                service.name.clone(),
+                calls.availability_percent.map_or_else(|| "-".to_owned(), |percent| format!("{percent:.2} %")),
+                calls.ok.to_string(),
+                (calls.refused + calls.unknown).to_string(),
+                service.stale_answers.to_string(),
+                latency(calls.latency.median_ms),
+                latency(calls.latency.p99_ms),
+                format!("{:.3} ms", calls.longest_gap_ms),
+            ]
+        };
+        let headings = ["service", "availability", "ok", "failed", "stale", "median", "p99", "longest gap"];
+        lines.append(&table::table(&headings, self.service_metrics.iter().map(row)));
     }
 
     fn add_limits(&self, lines: &mut Lines) {

@@ -18,7 +18,7 @@ pub use history::{Acknowledged, LostWrite, WriteHistory};
 pub use invariants::{Checker, Invariant, VIOLATIONS_LIMIT, Violation, check_converged};
 pub use metrics::{
     COPIES_FILES_LIMIT, COPIES_POINTS_LIMIT, CopiesAt, CopiesOverTime, FAILOVERS_LIMIT, FailoverTimes, Meter, Metrics,
-    Operations, Outage, Repairs, ReplicaLag, Row, Times,
+    Operations, Outage, Repairs, ReplicaLag, Row, ServiceMetrics, Times,
 };
 pub use obstacle::Obstacle;
 pub use oracle::{ByteCounts, Oracle};

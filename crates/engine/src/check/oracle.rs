@@ -168,6 +168,21 @@ pub trait Oracle {
     /// The bytes sent, written and stored until now.
     fn bytes(&self) -> ByteCounts;
 
+    /// How often the clients have sent a read again, because it got no answer.
+    fn resent_reads(&self) -> u64 {
+        0
+    }
+
+    /// How often the clients have sent a call to this service again, because it got no answer.
+    fn resent_calls(&self, _service: FileId) -> u64 {
+        0
+    }
+
+    /// Whether a call that has just ended returned a stale copy of its service's file.
+    fn has_stale_answer(&self, _call: OperationId) -> bool {
+        false
+    }
+
     /// Whether a read may correctly find no file, even though no server has a tombstone.
     fn may_be_absent(&self, _file: FileId) -> bool {
         false

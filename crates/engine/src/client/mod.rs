@@ -102,6 +102,10 @@ pub(crate) enum ClientEffect {
         operation: OperationId,
         attempt: u8,
     },
+    /// A read or a call got no answer, and is sent again.
+    Resent {
+        operation: OperationId,
+    },
     /// A read is about to end with these values.
     Saw {
         operation: OperationId,
@@ -495,6 +499,8 @@ impl Client {
                 write.attempt = attempt;
             }
             effects.push(ClientEffect::Retried { operation, attempt });
+        } else if repeated {
+            effects.push(ClientEffect::Resent { operation });
         }
         let sending = pending.sendings;
         let message = ClientMessage::Request { operation, sending, request: pending.request.clone() };

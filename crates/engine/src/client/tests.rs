@@ -75,6 +75,7 @@ impl Harness {
                 ClientEffect::End { outcome, .. } => self.outcome = Some((self.now, outcome)),
                 ClientEffect::Send { .. }
                 | ClientEffect::SetTimer { .. }
+                | ClientEffect::Resent { .. }
                 | ClientEffect::Saw { .. }
                 | ClientEffect::Answered { .. } => {}
             }

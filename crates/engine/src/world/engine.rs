@@ -1,6 +1,6 @@
 //! The world's state and its event loop.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::assessment::Assessor;
@@ -19,7 +19,7 @@ use super::view::Viewer;
 use crate::client::Client;
 use crate::event::{Event, EventKind};
 use crate::replication::{Coordinator, GroupPlacement, GroupSpec};
-use crate::sim::{CoordinatorId, EventId, GroupId, NodeId, Queue, ServerId, Streams, Time, ZoneId};
+use crate::sim::{CoordinatorId, EventId, FileId, GroupId, NodeId, Queue, ServerId, Streams, Time, ZoneId};
 
 /// A deterministic world of servers, a coordinator, clients and the network between them.
 #[derive(Clone, Debug)]
@@ -33,6 +33,9 @@ pub struct World {
     pub(super) activity: Activity,
     /// The bytes sent to restore copies and shards.
     pub(super) repair_bytes: u64,
+    pub(super) resent_reads: u64,
+    /// By service.
+    pub(super) resent_calls: BTreeMap<FileId, u64>,
     pub(super) contents: ContentBudget,
     /// When the chaos that a command started ends.
     pub(super) chaos_until: Option<Time>,
@@ -57,6 +60,8 @@ impl World {
             membership: ClusterMembership::default(),
             activity: Activity::default(),
             repair_bytes: 0,
+            resent_reads: 0,
+            resent_calls: BTreeMap::new(),
             contents: ContentBudget::default(),
             chaos_until: None,
             log: EventLog::new(),

@@ -18,6 +18,7 @@
 
 mod assessment;
 mod backups;
+mod call_reads;
 mod cluster;
 mod command;
 mod engine;
@@ -37,6 +38,8 @@ pub use crate::replication::CopyCount;
 pub use backups::recovery::Recovery;
 pub use backups::settings::{BackupPlace, BackupSettings};
 pub use backups::view::{BackupStatus, BackupView};
+#[doc(hidden)]
+pub use call_reads::CallReads;
 pub use command::error::{CALLS_PER_SECOND_LIMIT, CONTENTS_LIMIT_BYTES, QUEUE_LIMIT, SERVICES_LIMIT};
 pub use command::error::{
     CLOCK_OFFSET_LIMIT_US, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT,

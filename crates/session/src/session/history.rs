@@ -33,7 +33,8 @@ impl JudgedHistory {
 }
 
 impl Session {
-    /// The clients' reads, writes, edits and deletions up to now. The opening files are the initial values.
+    /// The clients' reads, writes, edits and deletions up to now. The opening files are the initial values. A call
+    /// that was answered with a file counts as its client's read of that file.
     #[must_use]
     pub fn history(&self) -> History {
         let mut recorder = HistoryRecorder::default();
@@ -51,6 +52,8 @@ impl Session {
 #[derive(Clone)]
 struct Started {
     id: OperationId,
+    /// The instance's read that answered a call.
+    read: Option<OperationId>,
     client: NodeId,
     kind: OperationKind,
     file: FileId,
@@ -58,6 +61,13 @@ struct Started {
     at: Moment,
     is_opening: bool,
     end: Option<(Moment, End)>,
+}
+
+impl Started {
+    /// A client sees an instance's read only as the answer to its call.
+    fn is_client_access(&self) -> bool {
+        matches!(self.client, NodeId::Client(_)) && (self.kind != OperationKind::Call || self.read.is_some())
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -122,10 +132,11 @@ impl HistoryRecorder {
     fn observe(&mut self, session: &Session, event: &Event) {
         let at = || Moment::new(event.at.since(session.start().min(event.at)).as_micros(), event.id.0);
         let (operation, end) = match event.kind {
-            EventKind::OperationStarted { operation, client, kind, file } if kind != OperationKind::Call => {
+            EventKind::OperationStarted { operation, client, kind, file } => {
                 let is_opening = event.at < session.start();
                 return self.operations.push(Started {
                     id: operation,
+                    read: None,
                     client,
                     kind,
                     file,
@@ -144,6 +155,13 @@ impl HistoryRecorder {
                     Logged { version, epoch, operation },
                 );
             }
+            EventKind::OperationServed { operation, .. }
+            | EventKind::OperationRefused { operation, kind: OperationKind::Call, .. } => {
+                if let Some(read) = session.observer.call_reads.of(operation) {
+                    self.end_call(operation, read, at());
+                }
+                return;
+            }
             EventKind::OperationDone { operation, .. } => (operation, End::Done),
             EventKind::OperationRefused { operation, .. } => (operation, End::Refused),
             EventKind::OperationFound { operation, file, version, corrupt, .. } => {
@@ -158,6 +176,15 @@ impl HistoryRecorder {
         if let Some(index) = self.position(operation) {
             self.operations[index].end = Some((at(), end));
         }
+    }
+
+    fn end_call(&mut self, call: OperationId, read: OperationId, at: Moment) {
+        let (Some(call), Some(read)) = (self.position(call), self.position(read)) else { return };
+        let Started { id, file, end: Some((_, end)), .. } = self.operations[read] else { return };
+        let call = &mut self.operations[call];
+        call.read = Some(id);
+        call.file = file;
+        call.end = Some((at, end));
     }
 
     /// The writes that were logged under one version number, oldest first.
@@ -204,6 +231,9 @@ impl HistoryRecorder {
         let mut history = History::new(TimeUnit::Microseconds);
         let mut values = Values::new(&session.world);
         for (index, (started, fate)) in self.operations.iter().zip(self.fates(&session.world)).enumerate() {
+            if !started.is_client_access() {
+                continue;
+            }
             let file = started.file;
             let key = session.file_name(started.file);
             let call = match (started.kind, fate) {
@@ -225,7 +255,8 @@ impl HistoryRecorder {
                 }
                 Some((at, End::Found { version, source, .. })) => {
                     let write = source.and_then(|source| self.position(source)).unwrap_or(index);
-                    let recorded = values.of(file, started.id, write).or_else(|| values.of(file, source?, write));
+                    let read = started.read.unwrap_or(started.id);
+                    let recorded = values.of(file, read, write).or_else(|| values.of(file, source?, write));
                     Outcome::Read(
                         at,
                         version.map(|version| recorded.unwrap_or_else(|| self.value(file, version, source))),

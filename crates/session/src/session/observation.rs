@@ -1,7 +1,7 @@
 //! What can be seen of a session's present: its view, its ledger, its checks and its events.
 
 use replicarium_engine::check::Outage;
-use replicarium_engine::check::{Metrics, Violation};
+use replicarium_engine::check::{Metrics, ServiceMetrics, Violation};
 use replicarium_engine::replication::Epoch;
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId};
 use replicarium_engine::world::ledger::{Ledger, ServiceRow};
@@ -72,6 +72,13 @@ impl Session {
     #[must_use]
     pub fn metrics(&self) -> Metrics {
         self.observer.metrics(&self.world)
+    }
+
+    /// The metrics of each service, in the order in which they were added. [`Self::metrics`] combines all calls.
+    #[must_use]
+    pub fn service_metrics(&self) -> Vec<ServiceMetrics> {
+        let services = self.world.service_names().filter_map(|name| self.world.describe_service(name));
+        services.map(|service| self.observer.service_metrics(&self.world, service.id)).collect()
     }
 
     /// The latest times in which no request succeeded, oldest first. Slow successes are no outage.

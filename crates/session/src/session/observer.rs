@@ -1,8 +1,8 @@
 //! Steps a world, and checks and measures each step.
 
-use replicarium_engine::check::{Checker, Meter, Metrics};
-use replicarium_engine::sim::Time;
-use replicarium_engine::world::World;
+use replicarium_engine::check::{Checker, Meter, Metrics, ServiceMetrics};
+use replicarium_engine::sim::{FileId, Time};
+use replicarium_engine::world::{CallReads, World};
 
 use super::read_sources::ReadSources;
 
@@ -11,6 +11,7 @@ use super::read_sources::ReadSources;
 pub(super) struct Observer {
     pub checker: Checker,
     pub read_sources: ReadSources,
+    pub call_reads: CallReads,
     pub meter: Option<Meter>,
     pub skips_checks: bool,
     /// The number of the world's fresh events that have been observed.
@@ -37,6 +38,7 @@ impl Observer {
                 self.checker.observe(world, events);
             }
             self.read_sources.observe(world, events);
+            self.call_reads.observe(world, events);
             if let Some(meter) = &mut self.meter {
                 meter.observe(world, events);
             }
@@ -59,6 +61,13 @@ impl Observer {
     pub fn start_measuring(&mut self, world: &World) {
         let attempt_time_out = world.settings().clients.iter().map(|client| client.attempt_time_out).min();
         self.meter = Some(Meter::new(world, world.now()).with_attempt_time_out(attempt_time_out));
+    }
+
+    pub fn service_metrics(&self, world: &World, service: FileId) -> ServiceMetrics {
+        match &self.meter {
+            Some(meter) => meter.service_metrics(world, service, world.now()),
+            None => Meter::new(world, world.now()).service_metrics(world, service, world.now()),
+        }
     }
 
     pub fn metrics(&self, world: &World) -> Metrics {

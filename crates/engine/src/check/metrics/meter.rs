@@ -7,9 +7,10 @@ use super::Metrics;
 use super::copies::{COPIES_FILES_LIMIT, Sampler};
 use super::failover::Failovers;
 use super::lag::GroupLag;
-use super::operations::{Ending, OperationRecorder};
+use super::operations::{Ending, OperationRecorder, Operations};
 use super::outage::{Outage, OutageRecorder};
 use super::repair::RepairRecorder;
+use super::services::{ServiceMetrics, ServiceRecorders};
 use super::stale_reads::StaleReads;
 use crate::check::{ByteCounts, Oracle};
 use crate::event::{Event, EventKind, Importance, OperationKind};
@@ -21,9 +22,11 @@ use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 pub struct Meter {
     from: Time,
     base: ByteCounts,
+    earlier_resent_reads: u64,
     writes: Arc<OperationRecorder>,
     reads: Arc<OperationRecorder>,
     calls: Arc<OperationRecorder>,
+    services: ServiceRecorders,
     outages: OutageRecorder,
     stale_reads: StaleReads,
     corrupt_reads: u64,
@@ -52,9 +55,11 @@ impl Meter {
         Self {
             from: now,
             base: world.bytes(),
+            earlier_resent_reads: world.resent_reads(),
             writes: Arc::default(),
             reads: Arc::default(),
             calls: Arc::default(),
+            services: ServiceRecorders::default(),
             outages: OutageRecorder::default(),
             stale_reads: StaleReads::default(),
             corrupt_reads: 0,
@@ -81,12 +86,13 @@ impl Meter {
     pub fn metrics(&self, world: &impl Oracle, now: Time) -> Metrics {
         let bytes = world.bytes();
         let written_bytes = bytes.written.saturating_sub(self.base.written);
+        let resent_reads = world.resent_reads().saturating_sub(self.earlier_resent_reads);
         Metrics {
             from: self.from,
             until: now,
             writes: self.writes.operations(self.from, now),
-            reads: self.reads.operations(self.from, now),
-            calls: self.calls.operations(self.from, now),
+            reads: Operations { retries: resent_reads, ..self.reads.operations(self.from, now) },
+            calls: Operations { retries: self.services.all_retries(world), ..self.calls.operations(self.from, now) },
             stale_reads: self.stale_reads.count,
             corrupt_reads: self.corrupt_reads,
             damaged_reads: self.corrupt_reads,
@@ -111,6 +117,12 @@ impl Meter {
         }
     }
 
+    /// The metrics of one service so far.
+    #[must_use]
+    pub fn service_metrics(&self, world: &impl Oracle, service: FileId, now: Time) -> ServiceMetrics {
+        self.services.metrics(world, service, self.from, now)
+    }
+
     /// The latest outages, oldest first.
     #[must_use]
     pub fn outages(&self, now: Time) -> Vec<Outage> {
@@ -131,6 +143,7 @@ impl Meter {
     pub fn observe(&mut self, world: &impl Oracle, events: &[Event]) {
         for event in events {
             self.stale_reads.observe(world, event);
+            self.services.observe(world, event);
             self.observe_one(world, event);
         }
     }
@@ -258,6 +271,7 @@ impl Meter {
             EventKind::BecamePrimary { server, group, epoch } => {
                 if let Some(failover) = self.failovers().on_primary(at, *group, *epoch, *server)
                     && !world.is_unused(*group)
+                    && !shares_load(world, *group)
                 {
                     self.failovers().add(failover);
                 }
@@ -299,4 +313,9 @@ impl Meter {
     fn lag(&mut self, group: GroupId) -> &mut GroupLag {
         Arc::make_mut(self.lags.entry(group).or_default())
     }
+}
+
+/// All instances of an active–active service take calls, so none takes over when its group gets another primary.
+fn shares_load(world: &impl Oracle, group: GroupId) -> bool {
+    world.group_spec(group).is_some_and(|spec| spec.protocol.all_answer())
 }

@@ -10,6 +10,7 @@ mod operations;
 mod outage;
 mod repair;
 mod rows;
+mod services;
 mod stale_reads;
 mod times;
 
@@ -21,6 +22,7 @@ pub use operations::Operations;
 pub use outage::Outage;
 pub use repair::Repairs;
 pub use rows::Row;
+pub use services::ServiceMetrics;
 pub use times::Times;
 
 use serde::Serialize;

@@ -25,7 +25,7 @@ pub struct Operations {
     pub refused: u64,
     /// How many ended with an unknown outcome.
     pub unknown: u64,
-    /// The total number of retries.
+    /// How often one was sent again, because it got no answer.
     pub retries: u64,
     /// The share of successes among the operations that have finished or hang, in hundredths of a percent: 9950 means
     /// 99.5 %. An operation hangs once it has waited for over a second, and longer than the slowest success.

@@ -46,7 +46,8 @@ impl Metrics {
                 operation_rows(name, operations, &mut rows);
             }
         }
-        if self.reads.ok > 0 {
+        // These two also count the reads that instances make for calls.
+        if self.reads.ok > 0 || self.stale_reads > 0 || self.corrupt_reads > 0 {
             rows.push(row("Stale reads", self.stale_reads.to_string(), ""));
             rows.push(row("Corrupt reads", self.corrupt_reads.to_string(), ""));
         }

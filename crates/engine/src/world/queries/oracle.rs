@@ -71,6 +71,18 @@ impl Oracle for World {
         self.cluster.is_working_primary(server, group)
     }
 
+    fn resent_reads(&self) -> u64 {
+        self.resent_reads
+    }
+
+    fn resent_calls(&self, service: FileId) -> u64 {
+        self.resent_calls.get(&service).copied().unwrap_or(0)
+    }
+
+    fn has_stale_answer(&self, call: OperationId) -> bool {
+        self.viewer().call(call).is_some_and(|call| call.is_stale)
+    }
+
     fn is_unused(&self, group: GroupId) -> bool {
         self.cluster.is_unused(group)
     }

@@ -158,6 +158,7 @@ impl World {
                     let with_key = self.cluster.clients.get(client).is_some_and(|client| client.settings().with_key);
                     self.emit(EventKind::OperationRetried { operation, client: sender, file, attempt, with_key });
                 }
+                ClientEffect::Resent { operation } => self.count_resend(operation),
                 ClientEffect::Answered { operation, by, answer } => {
                     self.requests.on_call_answered(operation, by, answer);
                 }
@@ -165,6 +166,18 @@ impl World {
             }
         }
         self.cluster.clients.recycle(effects);
+    }
+
+    fn count_resend(&mut self, operation: OperationId) {
+        // The metrics leave out the reads of instances.
+        let Some(record) = self.requests.operations().get(operation).filter(|one| one.instance.is_none()) else {
+            return;
+        };
+        if record.kind == OperationKind::Call {
+            *self.resent_calls.entry(record.file).or_default() += 1;
+        } else {
+            self.resent_reads += 1;
+        }
     }
 
     fn timer_of(&self, sender: NodeId) -> Option<Due> {

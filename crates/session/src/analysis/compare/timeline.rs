@@ -126,6 +126,7 @@ impl Timeline {
             .vacancies
             .iter()
             .filter(|vacancy| vacancy.from <= until && !session.world.is_unused(vacancy.group))
+            .filter(|vacancy| !session.world.group_spec(vacancy.group).is_some_and(|spec| spec.protocol.all_answer()))
             .filter(|vacancy| vacancy.until.is_some() || !is_destroyed(&session.world, vacancy.group))
             .map(|vacancy| (vacancy.from.as_micros(), vacancy.until.unwrap_or(until).min(until).as_micros()))
             .collect();
