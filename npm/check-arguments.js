@@ -14,7 +14,8 @@ const TAKES_ONE_FILE = [
 ];
 const USES_BACKUP = ["backUp", "backUpTo", "restore", "restoreFrom"];
 const BACKUP_HINT = '; use backUpTo(backup), restoreFrom(backup, file), or apply("restore file a from vault to 2 s")';
-const NODE_NAME = /^([SC]\d+|coordinator( \d+)?)$/i;
+const CALL_HINT = "; for another client, use callAs(client, service) or startCallAs(client, service)";
+const NODE_NAME = /^([SC]\d+|client \d+|coordinator( \d+)?)$/i;
 const OTHER_ENCODING_OR_UNIT = /^(hex|base64(url)?|utf-?16le|s|seconds?|min|minutes?)$/;
 
 /**
@@ -87,6 +88,14 @@ function isTwoWaySplit(cluster, sides) {
   return cluster.servers().every((server) => sides[0].includes(server) !== sides[1].includes(server));
 }
 
+/** @param {string} method */
+function hintFor(method) {
+  if (method === "call" || method === "startCall") {
+    return CALL_HINT;
+  }
+  return USES_BACKUP.includes(method) ? BACKUP_HINT : "";
+}
+
 /**
  * Refuses an extra argument if ignoring it would change what the call means.
  * @param {CheckedCluster} cluster
@@ -100,7 +109,7 @@ export function checkArguments(cluster, method, count, given) {
     return;
   }
   if (values.slice(count).some((extra) => changesMeaning(cluster, method, extra))) {
-    const hint = USES_BACKUP.includes(method) ? BACKUP_HINT : "";
+    const hint = hintFor(method);
     const reason = `${method} takes ${count || "no"} argument${count === 1 ? "" : "s"}, but got ${values.length}${hint}`;
     throw Object.assign(new Error(reason), { name: "ClusterError", kind: "invalid", reason, link: undefined, values: [] });
   }

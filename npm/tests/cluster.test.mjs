@@ -219,3 +219,35 @@ test("a service takes its options, and answers with its server and its text", ()
   assert.throws(() => cluster.call("web"), { kind: "invalid" });
   assert.equal(cluster.wait(cluster.startReadFrom("S3", "a")), "one");
 });
+
+test("a test expects a service's verdict", () => {
+  const cluster = withFile(3);
+  cluster.addService("web", { instances: 2, reads: "a" });
+  cluster.expectVerdict("web", "up");
+  assert.throws(() => cluster.expectVerdict("web", "down"), { kind: "expectation", reason: /^web should be down, but web is up/ });
+  assert.throws(() => cluster.expectVerdict("web", "safe"), { kind: "invalid", reason: /one failure from down/ });
+  assert.throws(() => cluster.expectVerdict("a", "up"), { kind: "invalid", reason: /no service/ });
+});
+
+test("a second client calls over its own links, and each service has its own metrics", () => {
+  const cluster = new Cluster({ settings: { clients: [{}, {}] } });
+  cluster.addService("web");
+  cluster.addService("api");
+  assert.deepEqual(cluster.wait(cluster.startCallAs("client 2", "web")), cluster.call("web"));
+  cluster.partition(["client 2"]);
+  assert.throws(() => cluster.callAs("client 2", "web"), { kind: "unavailable" });
+  assert.throws(() => cluster.call("web", "client 2"), { kind: "invalid", reason: /callAs/ });
+  cluster.call("api");
+  const counts = cluster.session().serviceMetrics().map(({ name, calls }) => [name, calls.ok, calls.refused]);
+  assert.deepEqual(counts, [["web", 2, 1], ["api", 1, 0]]);
+  assert.ok(cluster.serviceMetrics("web").calls.retries > 0);
+});
+
+test("an answer has the bytes of a binary file", () => {
+  const cluster = withFile(3);
+  cluster.addService("web", { reads: "a" });
+  cluster.write("a", new Uint8Array([255]));
+  const { bytes, siblings } = cluster.call("web");
+  assert.deepEqual([...bytes], [255]);
+  assert.deepEqual(siblings, []);
+});

@@ -85,3 +85,11 @@ export const isLoss = (error: ClusterError): boolean => error.kind === "lost";
 export const written: string = cluster.wait(cluster.startWrite("a", "one"));
 // @ts-expect-error: there is no such option
 new Cluster({ server: 3 });
+
+cluster.kill(cluster.primary("web")!);
+cluster.expectVerdict("web", "one failure from down");
+cluster.apply({ call: { service: "web", client: "client 2" } });
+export const page: Uint8Array = cluster.wait(cluster.startCallAs("client 2", "web")).bytes;
+export const retries: number[] = [cluster.serviceMetrics("web"), ...session.serviceMetrics()].map((one) => one.calls.retries);
+// @ts-expect-error: there is no such verdict
+cluster.expectVerdict("web", "fine");

@@ -46,7 +46,7 @@ export interface Commands {
     /** A client writes the union of the lines that it last read or wrote, siblings included, and of `add`. */
     merge: string | { file: string; add?: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client calls the service with this name. */
-    call: string | { service: string };
+    call: string | { service: string; client?: NodeName };
     /** Adds a service. The cluster places its instances. */
     add_service: { service: string; instances?: number; servers?: ServerName[]; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number };
     /** Removes the service with this name. */

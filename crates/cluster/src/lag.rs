@@ -45,8 +45,8 @@ pub(crate) fn of_file(world: &World, file: FileId) -> Option<String> {
 
 /// Until a service takes calls, and each of its running servers knows that it has an instance.
 pub(crate) fn of_service(world: &World, name: &str) -> Option<String> {
-    if let Some(cause) = world.service_outage(name) {
-        return Some(cause);
+    if let Some(lag) = missing_instance(world, name) {
+        return Some(lag);
     }
     let members = world.group_status(world.group_named(name)?)?.members;
     let service = world.describe_service(name)?;
@@ -58,13 +58,24 @@ pub(crate) fn of_service(world: &World, name: &str) -> Option<String> {
         .or_else(|| Some(format!("{} still takes calls", stopping?)))
 }
 
+/// The service's verdict gives the cause, but is too slow to poll.
+fn missing_instance(world: &World, name: &str) -> Option<String> {
+    world.service_outage(name).map(|_| "no instance takes the clients' calls".to_owned())
+}
+
+/// Until a server is the active instance of a service.
+pub(crate) fn of_takeover(world: &World, name: &str, server: ServerId) -> Option<String> {
+    (world.describe_service(name)?.active != [server]).then(|| format!("{server} does not take the calls to {name}"))
+}
+
 /// A failover or a replacement that needs no operator.
 fn recovery_of_service(world: &World, name: &str) -> Option<String> {
-    let service = world.describe_service(name).filter(|service| service.wanted.is_some())?;
+    let service = world.describe_service(name)?;
     if let Some(killed) = world.awaited_replacement(service.id) {
         return Some(format!("no server has taken over the instance of {name} from {killed}"));
     }
-    let lag = of_service(world, name)?;
+    // On listed servers, no instance is about to start or stop.
+    let lag = if service.wanted.is_some() { of_service(world, name) } else { missing_instance(world, name) }?;
     world.lasting_service_trouble(name).is_none().then(|| format!("{name} is not ready, because {lag}"))
 }
 

@@ -4,8 +4,8 @@ use replicarium_engine::check::Oracle as _;
 use replicarium_engine::client::{Outcome, Refusal};
 use replicarium_engine::replication::Copy;
 use replicarium_engine::sim::{Content, FileId, OperationId};
-use replicarium_engine::world::{Advice, Intervention, OperationKind, World};
-use replicarium_session::Session;
+use replicarium_engine::world::{Advice, EventKind, Intervention, OperationKind, World};
+use replicarium_session::{Session, Subject};
 
 use crate::error::{Error, ErrorKind};
 
@@ -26,6 +26,7 @@ pub(crate) struct Reply {
     pub bytes: Vec<u8>,
     pub server: String,
     pub is_stale: bool,
+    pub siblings: Vec<Vec<u8>>,
 }
 
 /// Whether a file's current contents are lost. The ledger's verdict also remembers losses that were overwritten since.
@@ -73,35 +74,48 @@ impl Operation {
 
     fn response(self, session: &Session) -> Result<Reply, Error> {
         let Some(call) = session.world().call_view(self.id) else { return Ok(Reply::default()) };
-        let content = call.copy.and_then(|copy| copy.content);
-        let bytes = content.as_ref().map(|content| content.bytes().to_vec()).unwrap_or_default();
-        if content.as_ref().is_some_and(Content::is_corrupt) {
+        let content = call.copy.as_ref().and_then(|copy| copy.content.as_ref());
+        let bytes = content.map(|content| content.bytes().to_vec()).unwrap_or_default();
+        if content.is_some_and(Content::is_corrupt) {
             let reason = format!("The call to {} returned corrupt data.", session.file_name(self.file));
-            return Err(Error::new(ErrorKind::Corrupt, reason).with_values(vec![bytes]));
+            return Err(self.call_error(session, ErrorKind::Corrupt, reason).with_values(vec![bytes]));
         }
         let server = call.server.map(|server| session.names().label(server)).unwrap_or_default();
-        Ok(Reply { bytes, server, is_stale: call.is_stale })
+        let Some(read) = call.read.and_then(|read| Self::read(session, read)) else {
+            return Ok(Reply { bytes, server, is_stale: call.is_stale, siblings: Vec::new() });
+        };
+        if read.has_missed_lost_write(session, call.copy.as_ref()) {
+            let reason = loss(session, read.file).reason().to_owned();
+            return Err(self.call_error(session, ErrorKind::Lost, reason).with_values(vec![bytes]));
+        }
+        let values = read.values(session.world(), call.copy.as_ref());
+        let siblings = if values.len() > 1 { values } else { Vec::new() };
+        Ok(Reply { bytes, server, is_stale: call.is_stale, siblings })
     }
 
-    /// While the trouble lasts, the ledger's line has its cause and the advice.
+    /// The read that an instance made for a call.
+    fn read(session: &Session, id: OperationId) -> Option<Self> {
+        session.events().about(Subject::Operation(id)).find_map(|event| match event.kind {
+            EventKind::OperationStarted { kind, file, .. } => Some(Self { id, kind, file, is_via: false }),
+            _ => None,
+        })
+    }
+
     fn failed_call(self, session: &Session) -> Error {
         let world = session.world();
         let name = session.file_name(self.file);
-        let trouble = world.service_trouble(name);
         let file = world.describe_service(name).and_then(|service| service.reads);
-        let lacks_file = trouble.as_ref().is_some_and(|trouble| trouble.lacks_file);
-        let kind = if lacks_file && file.is_some_and(|file| is_lost(world, file)) {
-            ErrorKind::Lost
-        } else {
-            ErrorKind::Unavailable
-        };
-        let reason = match trouble.and_then(|_| session.service_row(name)) {
-            Some(row) => format!(". {}", row.reason),
-            None => session
-                .failure(self.id)
-                .map_or(".".to_owned(), |cause| session.named(format!(": {}.", cause.in_the_past()))),
-        };
-        Error::new(kind, format!("The call to {name} failed{reason}"))
+        let kind = if file.is_some_and(|file| is_lost(world, file)) { ErrorKind::Lost } else { ErrorKind::Unavailable };
+        let cause = session.failure(self.id).map(|cause| format!(": {}", session.named(cause.in_the_past())));
+        self.call_error(session, kind, format!("The call to {name} failed{}.", cause.unwrap_or_default()))
+    }
+
+    /// Says what happened to this call, and then the service's verdict, which has the advice.
+    fn call_error(self, session: &Session, kind: ErrorKind, reason: String) -> Error {
+        match session.service_row(session.file_name(self.file)) {
+            Some(row) => Error::new(kind, format!("{reason} {}", row.reason)),
+            None => Error::new(kind, reason),
+        }
     }
 
     fn failure(self, session: &Session, kind: ErrorKind, what_happened: &str) -> Error {
@@ -126,18 +140,26 @@ impl Operation {
         Error::new(kind, format!("The {noun} of {file} {what_happened}{}.{advice}", cause.unwrap_or_default()))
     }
 
-    fn value(self, session: &Session, newest: Option<&Copy>) -> Result<Vec<u8>, Error> {
-        let world = session.world();
-        let file = session.file_name(self.file);
-        let contents = || world.siblings(self.id).iter().chain(newest).filter_map(|copy| copy.content.as_ref());
-        // A retried write can leave the same value twice.
+    fn contents<'a>(self, world: &'a World, newest: Option<&'a Copy>) -> impl Iterator<Item = &'a Content> {
+        world.siblings(self.id).iter().chain(newest).filter_map(|copy| copy.content.as_ref())
+    }
+
+    /// The different values that a read found, oldest first. A retried write can leave the same value twice.
+    fn values(self, world: &World, newest: Option<&Copy>) -> Vec<Vec<u8>> {
         let mut values: Vec<Vec<u8>> = Vec::new();
-        for bytes in contents().map(Content::bytes) {
+        for bytes in self.contents(world, newest).map(Content::bytes) {
             if values.iter().all(|value| value != bytes) {
                 values.push(bytes.to_vec());
             }
         }
-        let error = if contents().any(Content::is_corrupt) {
+        values
+    }
+
+    fn value(self, session: &Session, newest: Option<&Copy>) -> Result<Vec<u8>, Error> {
+        let world = session.world();
+        let file = session.file_name(self.file);
+        let mut values = self.values(world, newest);
+        let error = if self.contents(world, newest).any(Content::is_corrupt) {
             Error::new(ErrorKind::Corrupt, format!("The read of {file} returned corrupt data."))
         } else if let Some(error) = self.missed_write(session, newest) {
             error
@@ -160,19 +182,25 @@ impl Operation {
         if !world.asks_primary(self.id) {
             return None;
         }
-        // A delayed retry can undo a write that overlapped it, and then the read doesn't count as stale.
-        let is_other_write = found.is_some_and(|copy| !world.frontier(self.file).contains(&copy.revision()));
-        if is_other_write && is_lost(world, self.file) {
+        if self.has_missed_lost_write(session, found) {
             return Some(loss(session, self.file));
         }
         let missed = session.missed_by(self.id)?;
-        let was_replaced = || world.frontier(self.file).iter().all(|revision| revision.version != missed);
-        let was_dropped = || was_replaced() && world.lost_writes(self.file).iter().any(|lost| lost.version == missed);
-        if is_lost(world, self.file) || was_dropped() {
-            return Some(loss(session, self.file));
-        }
         let file = session.file_name(self.file);
         let reason = format!("The read of {file} missed {missed}, which was acknowledged before the read began.");
         Some(Error::new(ErrorKind::Stale, reason))
+    }
+
+    fn has_missed_lost_write(self, session: &Session, found: Option<&Copy>) -> bool {
+        let world = session.world();
+        // A delayed retry can undo a write that overlapped it, and then the read doesn't count as stale.
+        let is_other_write = found.is_some_and(|copy| !world.frontier(self.file).contains(&copy.revision()));
+        if is_other_write && is_lost(world, self.file) {
+            return true;
+        }
+        let Some(missed) = session.missed_by(self.id) else { return false };
+        let was_replaced = || world.frontier(self.file).iter().all(|revision| revision.version != missed);
+        let was_dropped = || was_replaced() && world.lost_writes(self.file).iter().any(|lost| lost.version == missed);
+        is_lost(world, self.file) || was_dropped()
     }
 }

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex};
 
 use js_sys::{Error, Uint8Array};
 use replicarium_cluster::{Cluster as Inner, Request, Response};
+use replicarium_report::ServiceMetricsReport;
 use replicarium_scenario::{ServiceVerdictLabel, VerdictLabel};
 use serde::Deserialize as _;
 use wasm_bindgen::JsValue;
@@ -21,6 +22,7 @@ use super::session::Session;
 #[wasm_bindgen(typescript_custom_section)]
 const TYPES: &str = include_str!("types.d.ts");
 
+const CLIENT: &str = "the client";
 const FILE: &str = "the file name";
 const NODE: &str = "the node";
 const SERVICE: &str = "the service";
@@ -318,6 +320,24 @@ impl Cluster {
     #[wasm_bindgen(js_name = startCall)]
     pub fn start_call(&self, service: &JsValue) -> Result<ClusterRequest, Failure> {
         self.run(|cluster| Ok(ClusterRequest(AnyRequest::Call(cluster.start_call(&text(service, SERVICE)?)?))))
+    }
+
+    #[wasm_bindgen(js_name = callAs)]
+    pub fn call_as(&self, client: &JsValue, service: &JsValue) -> Result<JsValue, Failure> {
+        self.run(|cluster| Ok(services::response(&cluster.call_as(&text(client, CLIENT)?, &text(service, SERVICE)?)?)?))
+    }
+
+    #[wasm_bindgen(js_name = startCallAs)]
+    pub fn start_call_as(&self, client: &JsValue, service: &JsValue) -> Result<ClusterRequest, Failure> {
+        let request =
+            self.run(|cluster| Ok(cluster.start_call_as(&text(client, CLIENT)?, &text(service, SERVICE)?)?))?;
+        Ok(ClusterRequest(AnyRequest::Call(request)))
+    }
+
+    #[wasm_bindgen(js_name = serviceMetrics)]
+    pub fn service_metrics(&self, service: &JsValue) -> Result<JsValue, Failure> {
+        let metrics = self.run(|cluster| Ok(cluster.service_metrics(&text(service, SERVICE)?)?))?;
+        Ok(convert::to_js(&ServiceMetricsReport::from(&metrics))?)
     }
 
     #[wasm_bindgen(js_name = serviceVerdict)]

@@ -1,11 +1,11 @@
 //! The options of a service, and its answers.
 
-use js_sys::{Array, Error, Reflect};
+use js_sys::{Array, Error, Object, Reflect, Uint8Array};
 use replicarium_cluster::{Response, ServiceOptions};
 use replicarium_engine::notation::unknown_field;
 use replicarium_engine::world::{CALLS_PER_SECOND_LIMIT, QUEUE_LIMIT};
 use serde::Serialize;
-use wasm_bindgen::JsValue;
+use wasm_bindgen::{JsCast as _, JsValue};
 
 use crate::convert::{error, is_nullish, text, to_js, typed};
 
@@ -56,5 +56,17 @@ pub fn response(response: &Response) -> Result<JsValue, Error> {
         text: &'a str,
         is_stale: bool,
     }
-    to_js(&Fields { server: &response.server, text: &response.text, is_stale: response.is_stale })
+    let object = to_js(&Fields { server: &response.server, text: &response.text, is_stale: response.is_stale })?;
+    let siblings: Array = response.siblings.iter().map(|value| Uint8Array::from(value.as_slice())).collect();
+    define_hidden(&object, "bytes", &Uint8Array::from(response.bytes.as_slice()))?;
+    define_hidden(&object, "siblings", &siblings)?;
+    Ok(object)
+}
+
+/// Defines a property that is not enumerable, so that a deep comparison with the other three fields ignores it.
+fn define_hidden(object: &JsValue, name: &str, value: &JsValue) -> Result<(), Error> {
+    let descriptor = Object::new();
+    Reflect::set(&descriptor, &"value".into(), value)?;
+    Object::define_property(object.unchecked_ref::<Object>(), &name.into(), &descriptor);
+    Ok(())
 }

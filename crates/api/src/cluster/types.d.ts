@@ -46,10 +46,14 @@ export interface NewServiceOptions extends ServiceOptions {
 export interface ServiceResponse {
     /** The server whose instance answered. */
     server: ServerName;
-    /** The text of the file that it read. It is empty if the service reads none. */
+    /** The text of the file that it read. It is empty if the service reads none, and has U+FFFD in place of any bytes that are not UTF-8. */
     text: string;
     /** Whether that text lacks a write that was acknowledged before the read. */
     isStale: boolean;
+    /** The exact contents of that file. This property is not enumerable. */
+    readonly bytes: Uint8Array;
+    /** The file's concurrent values, oldest first, if it has several. The service has returned the newest. This property is not enumerable. */
+    readonly siblings: Uint8Array[];
 }
 
 /** Why a call of a cluster failed. */
@@ -114,7 +118,7 @@ export class Cluster {
     changeService(service: string, options: ServiceOptions): void;
     /** Removes a service, and stops its traffic. */
     removeService(service: string): void;
-    /** Sets the number of instances, and waits until the new ones run. `server` gains one, or loses the one it has. */
+    /** Sets the number of instances, and waits until the new ones run. `server` gains one, or loses the one it has. If too few servers are running, the others start once there are enough. */
     setInstances(service: string, instances: number, server?: ServerName): void;
     /** Starts or changes a steady stream of calls, or stops it with 0. No time passes. */
     setTraffic(service: string, callsPerSecond: number): void;
@@ -122,6 +126,12 @@ export class Cluster {
     call(service: string): ServiceResponse;
     /** Starts a call. No time passes. */
     startCall(service: string): ClusterRequest<ServiceResponse>;
+    /** Like `call`, from a client such as "client 2". The setting `clients` declares them. */
+    callAs(client: NodeName, service: string): ServiceResponse;
+    /** Like `startCall`, from a client such as "client 2". */
+    startCallAs(client: NodeName, service: string): ClusterRequest<ServiceResponse>;
+    /** The metrics of a service's calls so far, including those of its traffic. */
+    serviceMetrics(service: string): ServiceMetricsReport;
     /** The running servers that have an instance of a service. */
     instances(service: string): ServerName[];
     /** The ledger's verdict on a service now. `session().services()` has its reason. */
@@ -131,7 +141,7 @@ export class Cluster {
     addServer(zone?: string): ServerName;
     /** Removes a server cleanly, and waits until it has left. */
     removeServer(server: ServerName): void;
-    /** Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost. */
+    /** Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost. It also takes over each service of which it is a standby. */
     promote(server: ServerName): void;
     /** Sets a file's number of copies, and waits until the running servers have made or dropped theirs. */
     setCopies(file: string, copies: number): void;

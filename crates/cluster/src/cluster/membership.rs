@@ -36,13 +36,19 @@ impl Cluster {
     }
 
     /// Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost.
+    /// It also takes over each service of which it is a standby.
     pub fn promote(&mut self, server: &str) -> Result<(), Error> {
         let server = self.find_server(server)?;
-        if !self.session.description().has_leader() {
+        let has_leader = self.session.description().has_leader();
+        let services = self.session.world().promotable_services(server);
+        if !has_leader && services.is_empty() {
             return Err(self.error(ErrorKind::Invalid, "this protocol has no leader, so no server can be promoted"));
         }
         self.execute(vec![Command::Promote { server }])?;
-        self.run_until(&format!("Promoting {server}"), |world| lag::of_promotion(world, server))
+        self.run_until(&format!("Promoting {server}"), |world| {
+            let of_files = if has_leader { lag::of_promotion(world, server) } else { None };
+            of_files.or_else(|| services.iter().find_map(|service| lag::of_takeover(world, service, server)))
+        })
     }
 
     /// Sets a file's number of copies, and waits until the running servers have made or dropped theirs. The protocol

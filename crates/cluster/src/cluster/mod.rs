@@ -12,6 +12,7 @@ use std::time::Duration;
 
 pub use builder::Builder;
 use replicarium_engine::sim::{ClientId, FileId, OperationId, Span, Time};
+use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, CommandError, Placement, World};
 use replicarium_scenario::{RUN_LIMIT, command_from_line, commands_from_text, shown_span};
 use replicarium_session::{LinkError, Session};
@@ -157,13 +158,21 @@ impl Cluster {
             let now = self.session.now();
             if now >= deadline {
                 let reason = format!("{goal} did not finish within {}: {lag}.", shown_span(self.time_limit));
-                return Err(self.error(ErrorKind::TimedOut, self.session.named(reason)));
+                return Err(self.timeout(reason));
             }
             // A check looks at every file, so a long wait checks ever less often.
             let interval = Span::from_micros(now.since(start).as_micros() / 8).max(POLL_INTERVAL);
             self.run_to(deadline.min(now + interval))?;
         }
         Ok(())
+    }
+
+    /// The error also has the verdict on each service that is overloaded or down.
+    fn timeout(&self, reason: String) -> Error {
+        let troubled = self.session.service_rows().into_iter().filter(|row| row.verdict >= ServiceVerdict::Overloaded);
+        let mut sentences = vec![self.session.named(reason)];
+        sentences.extend(troubled.map(|row| row.reason));
+        self.error(ErrorKind::TimedOut, sentences.join(" "))
     }
 
     fn run_to(&mut self, until: Time) -> Result<(), Error> {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::check::Oracle as _;
+use replicarium_engine::check::{Oracle as _, ServiceMetrics};
 use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict};
 use replicarium_engine::world::{Command, CommandError, ServiceDescription};
 use replicarium_scenario::toml_string;
@@ -11,6 +11,7 @@ use super::requests::Request;
 use super::{Cluster, toml_list};
 use crate::error::{Error, ErrorKind};
 use crate::lag;
+use crate::outcome::Reply;
 
 /// The options of [`Cluster::add_service`] and [`Cluster::change_service`].
 #[derive(Clone, Debug, Default)]
@@ -84,10 +85,21 @@ impl ServiceOptions {
 pub struct Response {
     /// The server whose instance answered.
     pub server: String,
-    /// The text of the file that it read. It is empty if the service reads none.
+    /// The text of the file that it read. It is empty if the service reads none, and has U+FFFD in place of any bytes
+    /// that are not UTF-8.
     pub text: String,
     /// Whether that text lacks a write that was acknowledged before the read.
     pub is_stale: bool,
+    /// The exact contents of that file.
+    pub bytes: Vec<u8>,
+    /// The file's concurrent values, oldest first, if it has several. The service has returned the newest.
+    pub siblings: Vec<Vec<u8>>,
+}
+
+impl Response {
+    fn new(Reply { bytes, server, is_stale, siblings }: Reply) -> Self {
+        Self { server, text: String::from_utf8_lossy(&bytes).into_owned(), is_stale, bytes, siblings }
+    }
 }
 
 impl Cluster {
@@ -112,7 +124,8 @@ impl Cluster {
         self.execute(vec![Command::RemoveService { service: service.to_owned() }]).map(drop)
     }
 
-    /// Sets a service's number of instances, and waits until the new ones run.
+    /// Sets a service's number of instances, and waits until the new ones run. If too few servers are running, the
+    /// others start once there are enough, and the service's verdict says so.
     pub fn set_instances(&mut self, service: &str, instances: u8) -> Result<(), Error> {
         self.execute(vec![Command::SetInstances { service: service.to_owned(), instances, server: None }])?;
         self.wait_for_service(service)
@@ -133,7 +146,8 @@ impl Cluster {
     /// Calls a service, and waits for its answer.
     ///
     /// # Errors
-    /// [`ErrorKind::Lost`] if its file is lost, and [`ErrorKind::Unavailable`] if it gives no answer for another reason.
+    /// [`ErrorKind::Lost`] if its file is lost, [`ErrorKind::Corrupt`] if it returns corrupt data, and
+    /// [`ErrorKind::Unavailable`] if it fails for another reason.
     pub fn call(&mut self, service: &str) -> Result<Response, Error> {
         let request = self.start_call(service)?;
         self.wait(&request)
@@ -141,9 +155,25 @@ impl Cluster {
 
     /// Starts a call. No time passes.
     pub fn start_call(&mut self, service: &str) -> Result<Request<Response>, Error> {
-        self.start_request(vec![Command::Call { service: service.to_owned() }], |reply| {
-            Ok(Response { server: reply.server, text: String::from_utf8(reply.bytes)?, is_stale: reply.is_stale })
-        })
+        self.start_request(vec![Command::Call { service: service.to_owned() }], |reply| Ok(Response::new(reply)))
+    }
+
+    /// Like [`Self::call`], from a client such as `client 2`. The setting `clients` declares them.
+    pub fn call_as(&mut self, client: &str, service: &str) -> Result<Response, Error> {
+        let request = self.start_call_as(client, service)?;
+        self.wait(&request)
+    }
+
+    /// Like [`Self::start_call`], from a client such as `client 2`.
+    pub fn start_call_as(&mut self, client: &str, service: &str) -> Result<Request<Response>, Error> {
+        let entry = format!("call = {{ service = {}, client = {} }}", toml_string(service), toml_string(client));
+        self.start_request(self.parse_entry(&entry)?, |reply| Ok(Response::new(reply)))
+    }
+
+    /// The metrics of a service's calls so far, including those of its traffic.
+    pub fn service_metrics(&self, service: &str) -> Result<ServiceMetrics, Error> {
+        let found = self.session.service_metrics().into_iter().find(|metrics| metrics.name == service);
+        found.ok_or_else(|| self.unknown_service(service))
     }
 
     /// The running servers that have an instance of a service.

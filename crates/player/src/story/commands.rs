@@ -13,6 +13,7 @@ pub(super) fn is_operation(command: &Command) -> bool {
             | Command::Read { .. }
             | Command::Delete { .. }
             | Command::Call { .. }
+            | Command::CallByClient { .. }
     )
 }
 

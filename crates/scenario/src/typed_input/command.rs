@@ -80,7 +80,7 @@ const FORMS: [Form; 50] = [
         |rest| if let [file] = rest { Some(Command::Delete { file: (*file).to_owned() }) } else { None },
         "delete notes.txt",
     ),
-    ("call", service::call, "call clock"),
+    ("call", call, "call clock"),
     ("instances", service::instances, "instances web 2"),
     ("traffic", service::traffic, "traffic web 50"),
     ("stop chaos", |rest| rest.is_empty().then_some(Command::EndChaos), "stop chaos"),
@@ -327,6 +327,17 @@ fn read(rest: &[&str]) -> Option<Command> {
     Some(Command::Read { file: (*file).to_owned(), from })
 }
 
+/// `web`, or `web as client 2`.
+fn call(rest: &[&str]) -> Option<Command> {
+    let (service, rest) = rest.split_first()?;
+    let service = (*service).to_owned();
+    if rest.is_empty() {
+        return Some(Command::Call { service });
+    }
+    let [NodeId::Client(client)] = *nodes(rest.strip_prefix(&["as"]).unwrap_or(rest))? else { return None };
+    Some(Command::CallByClient { client, service })
+}
+
 fn write(rest: &str) -> Option<Command> {
     let (file, text) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
     if file.is_empty() || file.starts_with('=') {
@@ -416,6 +427,9 @@ mod tests {
             ("read notes.txt", "read = { file = \"notes.txt\" }"),
             ("read notes.txt from S2", "read = { file = \"notes.txt\", from = \"S2\" }"),
             ("read notes.txt at the nearest", "read = { file = \"notes.txt\", from = \"nearest\" }"),
+            ("call web", "call = \"web\""),
+            ("call web as client 2", "call = { service = \"web\", client = \"C2\" }"),
+            ("call web from C2", "call = { service = \"web\", client = \"client 2\" }"),
             ("delete notes.txt", "delete = \"notes.txt\""),
             ("acks = 1", "policy = { acks = 1 }"),
             ("acks=all", "policy = { acks = \"all\" }"),

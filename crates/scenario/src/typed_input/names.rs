@@ -26,7 +26,7 @@ pub(crate) fn with_ids(verb: &str, arguments: &str) -> Option<String> {
     while at < typed.len() {
         // A file may be called like a server or a client.
         let is_possible = |id: Named| match verb {
-            "read" => at > 0,
+            "read" | "call" => at > 0,
             "copies" => at > 1,
             "rot" => id.is_server() && !has_found,
             _ => true,

@@ -22,11 +22,6 @@ pub(super) fn remove(rest: &[&str]) -> Option<Command> {
     Some(Command::RemoveService { service: (*service).to_owned() })
 }
 
-pub(super) fn call(rest: &[&str]) -> Option<Command> {
-    let [service] = rest else { return None };
-    Some(Command::Call { service: (*service).to_owned() })
-}
-
 /// `web 2`, or `web 2 S3`.
 pub(super) fn instances(rest: &[&str]) -> Option<Command> {
     let (service, count, server) = match rest {

@@ -254,6 +254,10 @@ impl<'a> Known<'a> {
             Command::RemoveService { service } => in_field("remove_service", self.service(service)),
             Command::SetTraffic { service, .. } => in_field("traffic.service", self.service(service)),
             Command::Call { service } => in_field("call", self.service(service)),
+            Command::CallByClient { client, service } => {
+                in_field("call.service", self.service(service))?;
+                in_field("call.client", self.node(NodeId::Client(*client)))
+            }
             _ => Ok(()),
         }
     }
@@ -313,6 +317,7 @@ impl<'a> Known<'a> {
             }
             Command::Delete { file } => in_field("delete", self.file(file)),
             Command::Call { .. }
+            | Command::CallByClient { .. }
             | Command::AddService { .. }
             | Command::RemoveService { .. }
             | Command::SetInstances { .. }

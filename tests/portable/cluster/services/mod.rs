@@ -1,8 +1,11 @@
 //! Services in a `Cluster`: their instances, their file, and their errors.
 
 mod analyses;
+mod answers;
 mod expectations;
 mod load;
+mod metrics;
+mod takeover;
 
 use std::time::Duration;
 

@@ -279,7 +279,7 @@ pub enum Command {
     /// An operator promotes a server manually, even if it is behind, so updates that only others had are lost. It
     /// becomes the primary of the group of all servers, and of each other group of which it is a member and that waits
     /// for an operator. In a group that elects its own leader, the leader transfers its leadership instead, and nothing
-    /// is lost.
+    /// is lost. The server also takes over each service of which it is a standby.
     Promote {
         /// The server.
         server: ServerId,
@@ -438,6 +438,13 @@ pub enum Command {
         /// The new rate. With 0 the stream stops.
         calls_per_second: u32,
     },
+    /// A particular client calls a service.
+    CallByClient {
+        /// The client.
+        client: ClientId,
+        /// The name of the service.
+        service: String,
+    },
 }
 
 impl Command {
@@ -446,6 +453,7 @@ impl Command {
     pub fn service(&self) -> Option<&str> {
         match self {
             Self::Call { service }
+            | Self::CallByClient { service, .. }
             | Self::AddService { service, .. }
             | Self::RemoveService { service }
             | Self::SetInstances { service, .. }
@@ -458,8 +466,10 @@ impl Command {
     /// The command without its client, server and options. A merge or an edit becomes a write of what it adds.
     #[must_use]
     pub fn plain(&self) -> Cow<'_, Self> {
-        let (Self::ByClient { request, .. } | Self::WithOptions { request, .. }) = self else {
-            return Cow::Borrowed(self);
+        let request = match self {
+            Self::ByClient { request, .. } | Self::WithOptions { request, .. } => request,
+            Self::CallByClient { service, .. } => return Cow::Owned(Self::Call { service: service.clone() }),
+            _ => return Cow::Borrowed(self),
         };
         Cow::Owned(match request.clone() {
             FileRequest::Write { file, content, placement } => Self::Write { file, content, placement },

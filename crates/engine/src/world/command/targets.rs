@@ -43,6 +43,7 @@ impl Command {
             | Self::ZoneReturn { .. }
             | Self::RestartCoordinator { .. }
             | Self::Call { .. }
+            | Self::CallByClient { .. }
             | Self::AddService { .. }
             | Self::RemoveService { .. }
             | Self::SetInstances { .. }
@@ -95,6 +96,7 @@ impl Command {
             | Self::ZoneReturn { .. }
             | Self::RestartCoordinator { .. }
             | Self::Call { .. }
+            | Self::CallByClient { .. }
             | Self::AddService { .. }
             | Self::RemoveService { .. }
             | Self::SetInstances { .. }
@@ -182,6 +184,7 @@ impl Command {
             | Self::Write { .. }
             | Self::Delete { .. }
             | Self::Call { .. }
+            | Self::CallByClient { .. }
             | Self::AddService { .. }
             | Self::RemoveService { .. }
             | Self::SetInstances { .. }

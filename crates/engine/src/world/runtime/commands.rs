@@ -50,6 +50,10 @@ impl World {
                 self.request(Requester { client, options }, via, request)
             }
             Command::Call { service } => self.call(client, &service).map(Some),
+            Command::CallByClient { client, service } => {
+                self.cluster.clients.get(client).ok_or(CommandError::NoSuchClient(client))?;
+                self.call(client, &service).map(Some)
+            }
             // The plan belongs to the session.
             Command::EndPlan => Ok(None),
             command => {
@@ -80,6 +84,7 @@ impl World {
             | Command::Read { .. }
             | Command::Delete { .. }
             | Command::Call { .. }
+            | Command::CallByClient { .. }
             | Command::EndPlan
             | Command::ByClient { .. }
             | Command::WithOptions { .. } => Ok(()),

@@ -14,7 +14,7 @@ use serde::Deserialize;
 
 use self::copies::SetCopiesForm;
 pub(crate) use self::copies::{files_with_new_copies, make_adjustable, mark_placed_writes};
-use self::requests::{DeleteForm, EditForm, MergeForm, ReadForm, WriteForm};
+use self::requests::{CallForm, DeleteForm, EditForm, MergeForm, ReadForm, WriteForm};
 use self::short::Process;
 use crate::TimedCommand;
 use crate::error::Problem;
@@ -155,15 +155,6 @@ struct NewWorkloadForm {
 struct AddServerForm {
     /// Its zone.
     zone: Option<ZoneName>,
-}
-
-/// A call.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Call"))]
-struct CallForm {
-    /// The name of the service.
-    service: String,
 }
 
 /// A clock's drift, in parts per million.
@@ -404,7 +395,6 @@ impl AtForm {
 
     fn service_commands(&self) -> impl Iterator<Item = Command> {
         let commands = [
-            self.call.clone().map(|Short(form)| Command::Call { service: form.service }),
             self.add_service.as_ref().map(AddServiceForm::command),
             self.remove_service.clone().map(|service| Command::RemoveService { service }),
             self.set_instances.as_ref().map(SetInstancesForm::command),
@@ -435,6 +425,7 @@ impl AtForm {
         commands.extend(self.force_configuration.map(|ServerName(server)| Command::ForceConfiguration { server }));
         commands
             .extend(self.take_over.clone().map(|form| Command::TakeOver { file: form.file, server: form.server.0 }));
+        commands.extend(self.call.as_ref().map(|Short(form)| form.command(field)).transpose()?);
         commands.extend(self.set_copies.as_ref().map(SetCopiesForm::command));
         commands.extend(self.restore.as_ref().map(|Short(form)| form.command()));
         for (backup, action) in [

@@ -1,4 +1,4 @@
-//! The commands by which a client writes, reads, deletes or merges a file.
+//! The commands by which a client writes, reads, deletes or merges a file, or calls a service.
 
 use core::fmt;
 
@@ -124,6 +124,17 @@ pub(super) struct EditForm {
     via: Option<ServerName>,
 }
 
+/// A call.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Call"))]
+pub(super) struct CallForm {
+    /// The name of the service.
+    service: String,
+    /// The client, such as "client 2". Defaults to the first.
+    client: Option<NodeName>,
+}
+
 /// The largest step of a counter.
 const INCREMENT_LIMIT: i64 = 1_000_000_000;
 
@@ -141,15 +152,30 @@ fn command(
 ) -> Result<Command, Problem> {
     let is_plain =
         client.is_none() && via.is_none() && !matches!(request, FileRequest::Merge { .. } | FileRequest::Edit { .. });
-    let NodeId::Client(client) = client.map_or(NodeId::Client(ClientId(1)), |client| client.0) else {
-        return Err(Problem::new(format!("{field}.client"), "expected a client such as \"client 2\""));
-    };
+    let client = client.map_or(Ok(ClientId(1)), |node| client_id(field, node))?;
     let via = via.map(|via| via.0);
     if !options.is_empty() {
         return Ok(Command::WithOptions { client, via, request, options });
     }
     let command = Command::ByClient { client, via, request };
     Ok(if is_plain { command.plain().into_owned() } else { command })
+}
+
+fn client_id(field: &str, node: NodeName) -> Result<ClientId, Problem> {
+    match node.0 {
+        NodeId::Client(client) => Ok(client),
+        _ => Err(Problem::new(format!("{field}.client"), "expected a client such as \"client 2\"")),
+    }
+}
+
+impl CallForm {
+    pub fn command(&self, field: &str) -> Result<Command, Problem> {
+        let service = self.service.clone();
+        Ok(match self.client {
+            Some(node) => Command::CallByClient { client: client_id(&format!("{field}.call"), node)?, service },
+            None => Command::Call { service },
+        })
+    }
 }
 
 impl WriteForm {
@@ -225,6 +251,14 @@ impl EditForm {
         }
         let request = FileRequest::Edit { file: self.file.clone(), edit };
         command(&field, self.client, self.via, OperationOptions::default(), request)
+    }
+}
+
+impl Shorthand for CallForm {
+    const EXPECTED: &'static str = "a service such as \"web\"";
+
+    fn from_text<E: Error>(text: &str) -> Result<Self, E> {
+        Ok(Self { service: text.to_owned(), client: None })
     }
 }
 

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde::de::value::{SeqAccessDeserializer, StrDeserializer};
 use serde::de::{Deserializer, Error, SeqAccess};
 
-use super::{AddServerForm, CallForm, DropForm, OneWayForm, PartitionForm};
+use super::{AddServerForm, DropForm, OneWayForm, PartitionForm};
 use crate::syntax::shorthand::{OneOrMore, Shorthand};
 
 impl Shorthand for AddServerForm {
@@ -14,14 +14,6 @@ impl Shorthand for AddServerForm {
 
     fn from_text<E: Error>(text: &str) -> Result<Self, E> {
         Ok(Self { zone: Some(ZoneName::deserialize(StrDeserializer::<E>::new(text))?) })
-    }
-}
-
-impl Shorthand for CallForm {
-    const EXPECTED: &'static str = "a service such as \"web\"";
-
-    fn from_text<E: Error>(text: &str) -> Result<Self, E> {
-        Ok(Self { service: text.to_owned() })
     }
 }
 

@@ -102,6 +102,7 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
             format!("restart_coordinator = {}", node(NodeId::Coordinator(*coordinator)))
         }
         Command::Call { .. }
+        | Command::CallByClient { .. }
         | Command::AddService { .. }
         | Command::RemoveService { .. }
         | Command::SetInstances { .. }

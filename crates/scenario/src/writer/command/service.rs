@@ -13,6 +13,10 @@ pub(super) fn text(command: &Command) -> Option<String> {
     let keyword = match command {
         Command::Call { .. } => return Some(format!("call = {service}")),
         Command::RemoveService { .. } => return Some(format!("remove_service = {service}")),
+        Command::CallByClient { client, .. } => {
+            fields.push(format!("client = \"client {}\"", client.0));
+            "call"
+        }
         Command::AddService { instances, servers, options, .. } => {
             let servers: Vec<String> = servers.iter().map(|server| format!("\"{server}\"")).collect();
             fields.push(format!("instances = {instances}"));

@@ -54,6 +54,7 @@ pub fn label(command: &Command) -> String {
         Command::CrashCoordinator { node } => format!("crash {node}"),
         Command::RestartCoordinator { node } => format!("restart {node}"),
         Command::Call { service } => format!("call {service}"),
+        Command::CallByClient { client, service } => format!("call {service} as {client}"),
         Command::AddService { service, .. } => format!("add the service {service}"),
         Command::RemoveService { service } => format!("remove the service {service}"),
         Command::SetInstances { service, instances, .. } => {
