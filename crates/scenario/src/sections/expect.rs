@@ -105,8 +105,8 @@ words!(
 /// The verdict on a file or on a service. No word is both.
 #[derive(Clone, Copy, Debug)]
 enum VerdictForm {
-    File(VerdictLabel),
-    Service(ServiceVerdictLabel),
+    OfFile(VerdictLabel),
+    OfService(ServiceVerdictLabel),
 }
 
 impl VerdictForm {
@@ -118,8 +118,8 @@ impl VerdictForm {
 impl<'de> Deserialize<'de> for VerdictForm {
     fn deserialize<D: serde::de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         word(deserializer, &Self::words(), |text| match VerdictLabel::from_word(text) {
-            Some(label) => Some(Self::File(label)),
-            None => ServiceVerdictLabel::from_word(text).map(Self::Service),
+            Some(label) => Some(Self::OfFile(label)),
+            None => ServiceVerdictLabel::from_word(text).map(Self::OfService),
         })
     }
 }
@@ -334,17 +334,17 @@ impl ExpectForm {
 
     fn verdict_condition(&self, field: &str, verdict: VerdictForm) -> Result<Condition, Problem> {
         let message = match (verdict, &self.service) {
-            (VerdictForm::File(label), None) => {
+            (VerdictForm::OfFile(label), None) => {
                 return Ok(Condition::Verdict { file: self.file.clone(), verdict: label.into() });
             }
-            (VerdictForm::Service(label), Some(service)) => {
+            (VerdictForm::OfService(label), Some(service)) => {
                 return Ok(Condition::ServiceVerdict { service: service.clone(), verdict: label.into() });
             }
-            (VerdictForm::File(_), Some(_)) => {
+            (VerdictForm::OfFile(_), Some(_)) => {
                 let words: Vec<String> = ServiceVerdictLabel::WORDS.iter().map(|word| format!("\"{word}\"")).collect();
                 format!("expected the verdict of a service, which is {}", words.join(" or "))
             }
-            (VerdictForm::Service(label), None) => {
+            (VerdictForm::OfService(label), None) => {
                 let name = self.file.as_deref().unwrap_or("web");
                 format!("only a service can be \"{}\"; name it as in service = {name:?}", label.as_str())
             }
