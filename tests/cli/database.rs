@@ -183,3 +183,13 @@ fn another_commands_status_points_to_the_right_one() {
     let ended = replicarium_reading(&["database", "-"], "# Replication\nrole:master\nconnected_slaves:1\n");
     assert!(ended.refusal().contains("state of replication") && ended.err.contains("--print-command"), "{}", ended.err);
 }
+
+#[test]
+fn one_instance_that_requires_a_synchronous_standby_is_refused() {
+    for section in ["{method: first, number: 1}", "{method: any, number: 1, failoverQuorum: true}"] {
+        let head = "apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: shop}\nspec:\n  instances: 1";
+        let cluster = format!("{head}\n  postgresql:\n    synchronous: {section}\n");
+        let ended = crate::replicarium_reading(&["database", "-", "--no-remedy"], &cluster);
+        assert!(ended.refusal().contains("waits for 1 server out of 0"), "{}", ended.err);
+    }
+}
