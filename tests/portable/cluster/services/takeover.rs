@@ -55,6 +55,19 @@ fn a_standby_that_the_coordinator_cannot_reach_does_not_stop_its_service() -> Ou
 }
 
 #[test]
+fn a_service_fails_over_if_its_promoted_standby_dies_at_once() -> Outcome {
+    for command in ["promote S3", "take over web S3"] {
+        let mut cluster = Cluster::new(3)?;
+        cluster.add_service("web", &ServiceOptions::new().servers(["S2", "S3"]))?;
+        cluster.apply(command)?;
+        cluster.crash("S3")?;
+        assert_eq!(cluster.call("web")?.server, "S2", "{command}");
+        assert_eq!(cluster.session().violations(), []);
+    }
+    Ok(())
+}
+
+#[test]
 fn settle_waits_for_the_failover_of_a_service_on_listed_servers() -> Outcome {
     let mut cluster = Cluster::builder().set("services", "[{ name = 'web', servers = ['S1', 'S2'] }]").build()?;
     cluster.kill("S1")?;

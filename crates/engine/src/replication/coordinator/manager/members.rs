@@ -10,7 +10,7 @@
 //! It leaves in two as well: the primary reports that everything acknowledged is safe without it, then the coordinator
 //! removes it. Until then it may be promoted.
 
-use super::election::Candidates;
+use super::election::{Candidates, Election};
 use super::{ManagedGroup, Manager};
 use crate::replication::coordinator::CoordinatorOut;
 use crate::replication::coordinator::cluster::Cluster;
@@ -90,8 +90,10 @@ impl Manager {
         if was_joining {
             state.mark_absent(cluster, server);
         }
-        let is_awaited =
-            state.election.as_ref().is_some_and(|election| election.candidates() == Candidates::OldPrimary(server));
+        let candidates = state.election.as_ref().map(Election::candidates);
+        // A service has no data, so any other instance is as good as the one that an operator has named.
+        let is_awaited = candidates == Some(Candidates::OldPrimary(server))
+            || (candidates == Some(Candidates::Named(server)) && !cluster.keeps_files(group));
         let hands_over = state.election.as_ref().is_some_and(|election| election.awaits_hand_over_of(server));
         if state.membership.primary == Some(server) || is_awaited || hands_over {
             match cluster.policy().failover {
