@@ -19,6 +19,8 @@ struct DirectoryEntry {
     /// Whether the group is unmanaged. Its members are then fixed, and any of them may take a request.
     is_fixed: bool,
     route: Option<Route>,
+    /// Whether the client's own server has the file, in sync or not.
+    has_local_copy: bool,
 }
 
 /// A client's cache of primaries and members, and the coordinator node that it asks next.
@@ -63,6 +65,19 @@ impl Directory {
 
     pub(super) fn route(&self, group: GroupId) -> Option<Route> {
         self.groups.get(&group)?.route
+    }
+
+    /// An instance that the coordinator has named has left a call unanswered.
+    pub(super) fn doubt(&mut self, group: GroupId) {
+        if let Some(route) = self.groups.get_mut(&group).and_then(|entry| entry.route.as_mut()) {
+            route.is_doubted = true;
+        }
+    }
+
+    pub(super) fn set_local_copy(&mut self, group: GroupId, has_copy: bool) {
+        if self.home.is_some() {
+            self.groups.entry(group).or_default().has_local_copy = has_copy;
+        }
     }
 
     /// The instance for the next attempt of a call, if all of them are active.
@@ -119,6 +134,9 @@ impl Directory {
         entry.primary = primary;
         entry.reader = reader;
         entry.members = members;
+        if let Some(route) = &mut entry.route {
+            route.is_unanswered = false;
+        }
     }
 
     /// Sets the members of an unmanaged group, which needs no lookups.
@@ -193,7 +211,8 @@ impl Directory {
             ReadTarget::Nearest => {
                 let near: Vec<ServerId> =
                     entry.members.iter().copied().filter(|server| self.neighbours.contains(server)).collect();
-                let home = self.home.filter(|home| entry.members.contains(home));
+                let home =
+                    self.home.filter(|home| entry.members.contains(home) || (entry.has_local_copy && !entry.is_fixed));
                 home.or_else(|| pick(&near, turn)).or_else(|| pick(&entry.members, turn))
             }
         }
@@ -215,7 +234,7 @@ impl Directory {
     /// The coordinator node to ask about a group, unless one was asked recently.
     ///
     /// Moves on to the next node if the last one didn't answer, or if no request has succeeded since. A partitioned
-    /// node may keep naming a primary that is gone.
+    /// node may keep naming a primary that is gone. A router needs more than a success, which any one instance gives it.
     pub(super) fn coordinator_to_ask(&mut self, group: GroupId, now: Time, again_after: Span) -> Option<CoordinatorId> {
         let entry = self.groups.entry(group).or_default();
         let again_after = if entry.route.is_some() { again_after.min(REFRESH_INTERVAL) } else { again_after };
@@ -223,7 +242,13 @@ impl Directory {
         if waits || entry.is_fixed || self.coordinators == 0 {
             return None;
         }
-        if entry.asked_at.is_some() && !entry.has_succeeded {
+        let is_trusted =
+            entry.has_succeeded && entry.route.is_none_or(|route| !route.is_unanswered && !route.is_doubted);
+        if let Some(route) = &mut entry.route {
+            route.is_unanswered = true;
+            route.is_doubted = false;
+        }
+        if entry.asked_at.is_some() && !is_trusted {
             self.next_coordinator = (self.next_coordinator + 1) % self.coordinators;
         }
         entry.asked_at = Some(now);

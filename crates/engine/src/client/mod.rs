@@ -262,6 +262,15 @@ impl Client {
         self.pending.clear();
     }
 
+    pub(crate) fn forget_calls(&mut self) {
+        self.pending.retain(|_, pending| !matches!(pending.request, Request::Call));
+    }
+
+    /// Whether the server on which it runs has the file that it is about to read from this group.
+    pub(crate) fn set_local_copy(&mut self, group: GroupId, has_copy: bool) {
+        self.directory.set_local_copy(group, has_copy);
+    }
+
     pub(crate) fn start(
         &mut self,
         now: Time,
@@ -337,14 +346,16 @@ impl Client {
             self.pending.iter().filter(|(_, pending)| pending.deadline <= now).map(|(id, _)| *id).collect();
         for operation in late {
             if let Some(pending) = self.pending.remove(&operation) {
-                // A timeout may mean that the primary has changed.
-                if let Target::Group(group, _) = pending.target
-                    && self.directory.route(group).is_none()
-                {
-                    self.directory.forget(group);
-                    if let Some(server) = pending.asked.filter(|_| pending.sendings == 1) {
-                        self.directory.on_failure(server);
+                match pending.target {
+                    Target::Group(group, _) if self.directory.route(group).is_some() => self.directory.doubt(group),
+                    // A timeout may mean that the primary has changed.
+                    Target::Group(group, _) => {
+                        self.directory.forget(group);
+                        if let Some(server) = pending.asked.filter(|_| pending.sendings == 1) {
+                            self.directory.on_failure(server);
+                        }
                     }
+                    Target::Server(_) => {}
                 }
                 effects.push(ClientEffect::End { operation, outcome: pending.timeout_outcome() });
             }
@@ -458,6 +469,9 @@ impl Client {
                 let patience = self.directory.route(group).unwrap_or_default().queue_wait + settings.attempt_time_out;
                 let may_be_queued = repeated && now.since(pending.asked_since) < patience;
                 let last = pending.asked.map(|server| Attempt { server, may_be_queued });
+                if last.is_some() && !may_be_queued {
+                    self.directory.doubt(group);
+                }
                 let server = if read_target == ReadTarget::Primary {
                     self.directory.taken_for_primary(group)
                 } else {
@@ -475,6 +489,9 @@ impl Client {
                 let is_exhausted = pending.sendings > 0 && self.directory.is_fixed(group);
                 let read_target =
                     if is_exhausted && read_target == ReadTarget::Nearest { ReadTarget::Any } else { read_target };
+                if pending.sendings > 0 {
+                    self.directory.set_local_copy(group, false);
+                }
                 let server = match pending.request {
                     Request::Read { .. } => self.directory.reader(group, read_target, turn),
                     Request::Change { .. } | Request::Call => self.directory.server(group, read_target, turn),

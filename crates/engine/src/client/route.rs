@@ -11,6 +11,10 @@ pub(super) struct Route {
     turn: u64,
     /// How long a call can wait in an instance's queue.
     pub queue_wait: Span,
+    /// Whether the coordinator has yet to answer the last lookup.
+    pub is_unanswered: bool,
+    /// Whether an instance has left a call unanswered since that lookup.
+    pub is_doubted: bool,
 }
 
 /// The last attempt of a call.

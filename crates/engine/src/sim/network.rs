@@ -307,6 +307,13 @@ impl<M: Clone> Network<M> {
         }
     }
 
+    pub(crate) fn restart_streams(&mut self, from: NodeId, to: NodeId) {
+        if let Some(link) = self.links.get_mut(&(short_key(from) << 32 | short_key(to))) {
+            link.latencies = self.streams.stream(Purpose::LinkLatency, (key(from), key(to)));
+            link.faults = None;
+        }
+    }
+
     fn launch(&mut self, flight: Flight<M>) -> MessageId {
         let id = MessageId(self.first_flight + self.flights.len() as u64);
         self.flights.push_back(Some(Flight { id, ..flight }));

@@ -97,6 +97,12 @@ impl FaultyNetwork {
         Some(LossReason::Dropped)
     }
 
+    /// Draws the delays and losses between two nodes as at the start of the run.
+    pub fn restart_streams(&mut self, first: NodeId, second: NodeId) {
+        self.network.restart_streams(first, second);
+        self.network.restart_streams(second, first);
+    }
+
     pub fn arrive(&mut self, message: MessageId) -> Option<Flight<Box<Envelope>>> {
         self.network.arrive(message)
     }

@@ -45,18 +45,13 @@ impl Assessor<'_> {
         })
     }
 
-    /// Why the active instances can't keep up with a service's traffic, if those on the `silent` servers answer no call.
-    pub fn overload(&self, service: FileId, silent: &[ServerId]) -> Option<Statement> {
+    /// Why the `serving` instances can't keep up with a service's traffic. Those on the `silent` servers answer no call.
+    pub fn overload(&self, service: FileId, serving: usize, silent: &[ServerId]) -> Option<Statement> {
         let state = self.cluster.services.all.get(&service)?;
-        let mut active = self.cluster.active_instances(state.group);
-        active.retain(|server| !silent.contains(server));
-        let capacity = u64::from(state.capacity?) * active.len() as u64;
+        let capacity = u64::from(state.capacity?) * serving as u64;
         let traffic = u64::from(state.calls_per_second);
-        let instances = match active.len() {
-            0 => return None,
-            1 => "its one active instance".to_owned(),
-            count => format!("its {count} active instances"),
-        };
+        let instances =
+            if serving == 1 { "its one active instance".to_owned() } else { format!("its {serving} active instances") };
         let besides = if silent.is_empty() {
             String::new()
         } else {

@@ -3,6 +3,7 @@
 use core::fmt;
 
 use crate::sim::ServerId;
+use crate::world::command::Command;
 use crate::world::membership::advice::Advice;
 
 /// What every verdict about a service's single points of failure rests on.
@@ -15,7 +16,7 @@ pub enum ServiceVerdict {
     Up,
     /// Calls succeed, but the kill of one server would stop them.
     AtRisk,
-    /// It gets more calls than its active instances can serve.
+    /// It refuses calls, because it gets more than its active instances can serve or queue.
     Overloaded,
     /// Calls fail, or wait for a failover.
     Down,
@@ -42,6 +43,36 @@ pub struct ServiceTrouble {
     pub cause: String,
     /// Whether its instances run, but can't read its file.
     pub lacks_file: bool,
+    /// If it is overloaded, the calls per second that the instances which answer can serve.
+    pub capacity: Option<u64>,
+}
+
+impl ServiceTrouble {
+    pub(crate) fn down(cause: String) -> Self {
+        Self { verdict: ServiceVerdict::Down, cause, lacks_file: false, capacity: None }
+    }
+
+    pub(crate) fn overloaded(cause: String, capacity: u64) -> Self {
+        Self { verdict: ServiceVerdict::Overloaded, cause, lacks_file: false, capacity: Some(capacity) }
+    }
+
+    /// Whether it has the worse verdict, or is an overload with less capacity.
+    #[must_use]
+    pub fn is_worse_than(&self, other: &Self) -> bool {
+        self.verdict > other.verdict || (self.verdict == other.verdict && self.capacity < other.capacity)
+    }
+}
+
+/// How an outage or an overload has ended in copies of the world.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Recovery {
+    /// Nobody has to act.
+    ByItself,
+    /// These commands end it, if the cluster can settle after each.
+    After(Vec<Command>),
+    /// Nothing that was tried ends it.
+    NotFound,
 }
 
 /// A server whose kill stops or overloads a service, as a trial has shown.
@@ -64,8 +95,11 @@ pub struct ServiceRow {
     pub verdict: ServiceVerdict,
     /// The verdict in sentences, with its reason, and what the service waits for or needs.
     pub reason: String,
-    /// What an operator should do. `None` if nothing is needed, or the cluster recovers by itself.
+    /// The first of the steps that have improved the verdict in a trial. `None` if there are none, or if the first is to
+    /// write the service's file again.
     pub advice: Option<Advice>,
-    /// The single points of failure. They are tried only while the service is up.
+    /// How its trouble ends, if it is down or overloaded.
+    pub recovery: Option<Recovery>,
+    /// The single points of failure. Under overload they are the kills that stop it, and none is tried while it is down.
     pub single_points: Vec<SinglePoint>,
 }

@@ -33,6 +33,8 @@ pub enum Blocker {
     Overloaded,
     /// A service depends on its only instance, or on the only copy of its file.
     NoRedundancy,
+    /// A service has an active instance, but calls fail.
+    FailingCalls,
 }
 
 impl Blocker {
@@ -81,6 +83,22 @@ pub enum Intervention {
     RaiseInstances(u8),
     /// A service becomes active–active.
     ShareLoad,
+    /// So many calls can wait at each instance of a service.
+    RaiseQueue(u16),
+    /// Each instance of a service can serve so many calls per second.
+    RaiseCapacity(u32),
+    /// A service gets so many calls per second.
+    LowerTraffic(u32),
+}
+
+impl Intervention {
+    /// What may be lost, as a sentence without its full stop, if this is a takeover.
+    pub(crate) fn takeover_risk(self) -> Option<String> {
+        match self {
+            Self::Promote(server, risk) | Self::ForceConfiguration(server, risk) => Some(risk.sentence(server)),
+            _ => None,
+        }
+    }
 }
 
 /// Why a file makes no progress by itself, and the least risky next step. It is displayed as two or three sentences.
@@ -111,8 +129,11 @@ impl Advice {
             Intervention::RaiseInstances(instances) => {
                 Command::SetInstances { service: self.file.clone(), instances, server: None }
             }
-            Intervention::ShareLoad => {
-                Command::SetService { service: self.file.clone(), options: vec![ServiceOption::active_active()] }
+            Intervention::ShareLoad => self.set_option(ServiceOption::active_active()),
+            Intervention::RaiseQueue(length) => self.set_option(ServiceOption::Queue(length)),
+            Intervention::RaiseCapacity(rate) => self.set_option(ServiceOption::Capacity(Some(rate))),
+            Intervention::LowerTraffic(calls_per_second) => {
+                Command::SetTraffic { service: self.file.clone(), calls_per_second }
             }
             Intervention::RepairDisk(server) => Command::SetDisk { server, condition: DiskCondition::default() },
             Intervention::AddServer => Command::AddServer { zone: None },
@@ -129,10 +150,17 @@ impl Advice {
         }
     }
 
-    /// The action, with the name of the file that gets more copies.
+    fn set_option(&self, option: ServiceOption) -> Command {
+        Command::SetService { service: self.file.clone(), options: vec![option] }
+    }
+
+    /// The action, with the name of the file that gets more copies or another primary.
     pub(crate) fn instruction(&self) -> String {
         match self.intervention {
             Intervention::RaiseCopies(count) => format!("Keep {count} copies of {}", self.file),
+            Intervention::ForceConfiguration(..) => {
+                format!("{} for {} alone, with the command take_over", self.intervention, self.file)
+            }
             other => other.to_string(),
         }
     }
@@ -153,6 +181,7 @@ impl Advice {
             Blocker::OnlyInLog => format!("The repair of {file} waits"),
             Blocker::NoInstance => format!("Calls to {file} wait"),
             Blocker::Overloaded => return format!("{file} has too little capacity."),
+            Blocker::FailingCalls => return format!("Calls to {file} fail."),
             Blocker::NoRedundancy => return format!("{file} depends on one server."),
         };
         let awaited = match self.intervention {
@@ -170,6 +199,9 @@ impl Advice {
             }
             Intervention::RestartEither(one, other) => format!("{one} or {other}"),
             Intervention::RaiseInstances(_) | Intervention::ShareLoad => "another instance".to_owned(),
+            Intervention::RaiseQueue(_) | Intervention::RaiseCapacity(_) | Intervention::LowerTraffic(_) => {
+                "spare capacity".to_owned()
+            }
             Intervention::RaiseCopies(_) => "a new copy, which is made from the log".to_owned(),
             Intervention::Promote(server, risk) | Intervention::ForceConfiguration(server, risk) => {
                 format!("an operator. {}", risk.sentence(server))
@@ -209,6 +241,9 @@ impl fmt::Display for Intervention {
             Self::RestartEither(one, other) => write!(formatter, "Restart {one} or {other}"),
             Self::RaiseInstances(count) => write!(formatter, "Raise the instances to {count}"),
             Self::ShareLoad => write!(formatter, "Share the load, with the mode active-active"),
+            Self::RaiseQueue(length) => write!(formatter, "Raise the queue to {length}"),
+            Self::RaiseCapacity(rate) => write!(formatter, "Raise the capacity to {rate} calls per second"),
+            Self::LowerTraffic(rate) => write!(formatter, "Lower the traffic to {rate} calls per second"),
             Self::RepairDisk(server) => write!(formatter, "Repair the disk of {server}"),
             Self::AddServer => write!(formatter, "Add a server"),
             Self::DropCopy(server, _) => write!(formatter, "Drop the copy on {server}"),

@@ -1,13 +1,11 @@
-//! Which servers should run a service, and what an operator should do for one.
+//! Which servers should run a service.
 //!
 //! Instances are placed like copies. They have no data, so a disk's faults don't count, and any server can start one.
 
 use std::collections::BTreeSet;
 
 use super::Planner;
-use super::advice::{Advice, Blocker, Intervention, TakeoverRisk};
 use super::choice::{Candidate, Choice, Condition, Standing, Wish};
-use crate::replication::{CopyCount, Failover};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::command::error::CommandError;
 
@@ -117,96 +115,9 @@ impl Planner<'_> {
         killed.filter(|_| self.has_free_host(group))
     }
 
-    fn has_free_host(&self, group: GroupId) -> bool {
+    pub(super) fn has_free_host(&self, group: GroupId) -> bool {
         let assigned = self.cluster.instance_servers(group);
         self.staying_servers().any(|server| self.cluster.servers.is_up(server) && !assigned.contains(&server))
-    }
-
-    /// What brings back a service that has no active instance. None if it has one, or recovers by itself.
-    pub fn service_advice(&self, service: FileId) -> Option<Advice> {
-        let cluster = self.cluster;
-        let group = self.assessor.group_of(service);
-        self.assessor.service_outage(group)?;
-        let servers = cluster.instance_servers(group);
-        let is_heard = |server: &ServerId| {
-            cluster.coordinators.running().any(|node| cluster.can_communicate((*server).into(), node.into()))
-        };
-        let standby = servers.iter().copied().filter(is_heard).find(|server| cluster.is_reachable(*server));
-        let is_running = servers.iter().any(|server| cluster.servers.is_up(*server));
-        let is_cut_from_clients = cluster.active_instances(group).iter().any(is_heard);
-        let is_manual = cluster.policy().failover == Failover::Manual && !cluster.shares_load(group);
-        let has_failed =
-            cluster.membership(group).is_some_and(|named| named.primary.is_none_or(|one| !cluster.is_reachable(one)));
-        let intervention = match (self.missing_coordinator(group), standby) {
-            _ if !is_running && self.awaited_replacement(service).is_none() => self.more_instances(service)?,
-            (Some(node), _) => Intervention::RestartCoordinator(node),
-            (None, Some(standby)) if is_manual && has_failed => Intervention::Promote(standby, TakeoverRisk::InSync),
-            (None, _) if is_cut_from_clients || (is_running && standby.is_none()) => Intervention::RestoreLinks,
-            (None, _) => return None,
-        };
-        Some(self.advice_on(service, Blocker::NoInstance, intervention))
-    }
-
-    /// What gives a service more active capacity. None if a replacement is under way.
-    pub fn capacity_advice(&self, service: FileId) -> Option<Advice> {
-        let group = self.assessor.group_of(service);
-        let cluster = self.cluster;
-        let state = cluster.services.all.get(&service)?;
-        let needed = state.calls_per_second.div_ceil(state.capacity?) as usize;
-        let mut running = cluster.instance_servers(group);
-        running.retain(|server| cluster.servers.is_up(*server));
-        let is_starting = running.len() > cluster.active_instances(group).len();
-        let intervention = match self.missing_coordinator(group) {
-            Some(node) => Intervention::RestartCoordinator(node),
-            None if !cluster.shares_load(group) => Intervention::ShareLoad,
-            None if running.len() >= needed && is_starting => return None,
-            None if running.len() >= needed => Intervention::RestoreLinks,
-            None => match self.more_instances(service)? {
-                Intervention::RaiseInstances(_) => {
-                    let hosts = self.staying_servers().filter(|server| cluster.servers.is_up(*server)).count();
-                    Intervention::RaiseInstances(u8::try_from(needed.min(hosts)).ok()?)
-                }
-                other => other,
-            },
-        };
-        Some(self.advice_on(service, Blocker::Overloaded, intervention))
-    }
-
-    /// What frees a service from depending on one server, if more instances or copies can.
-    pub fn redundancy_advice(&self, service: FileId) -> Option<Advice> {
-        let group = self.assessor.group_of(service);
-        let running =
-            self.cluster.instance_servers(group).into_iter().filter(|server| self.cluster.servers.is_up(*server));
-        if running.count() < 2 {
-            return Some(self.advice_on(service, Blocker::NoRedundancy, self.more_instances(service)?));
-        }
-        let file = self.cluster.services.all.get(&service)?.reads?;
-        let has_one_copy = self.membership.wanted_copies(file) == Some(CopyCount::Exactly(1));
-        has_one_copy.then(|| self.advice_on(file, Blocker::NoRedundancy, Intervention::RaiseCopies(2)))
-    }
-
-    fn more_instances(&self, service: FileId) -> Option<Intervention> {
-        if self.awaited_replacement(service).is_some() {
-            return None;
-        }
-        let cluster = self.cluster;
-        let group = self.assessor.group_of(service);
-        let servers = cluster.instance_servers(group);
-        let stopped: Vec<ServerId> = servers.iter().copied().filter(|server| !cluster.servers.is_up(*server)).collect();
-        if let Some(paused) = stopped.iter().find(|server| cluster.can_receive((**server).into())) {
-            return Some(Intervention::Resume(*paused));
-        }
-        Some(match stopped[..] {
-            [one, other, ..] => Intervention::RestartEither(one, other),
-            [one] if cluster.is_killed(one) => Intervention::RestartKilled(one),
-            [one] => Intervention::Restart(one),
-            [] if self.has_free_host(group) => Intervention::RaiseInstances(u8::try_from(servers.len() + 1).ok()?),
-            [] => Intervention::AddServer,
-        })
-    }
-
-    fn advice_on(&self, file: FileId, blocker: Blocker, intervention: Intervention) -> Advice {
-        Advice { file: self.cluster.file_name(file).to_owned(), blocker, intervention, blocks_writes: false }
     }
 }
 

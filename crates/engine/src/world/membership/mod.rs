@@ -16,6 +16,7 @@ mod leadership;
 mod peers;
 mod progress;
 pub(crate) mod removal;
+mod service_advice;
 mod takeover;
 #[cfg(test)]
 mod tests;

@@ -87,6 +87,7 @@ impl Planner<'_> {
             | Blocker::Unreadable
             | Blocker::NoInstance
             | Blocker::Overloaded
+            | Blocker::FailingCalls
             | Blocker::NoRedundancy => false,
         }
     }

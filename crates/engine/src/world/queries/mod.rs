@@ -4,4 +4,5 @@ mod cluster;
 mod files;
 mod oracle;
 mod services;
+mod verdict;
 pub(crate) mod waits;

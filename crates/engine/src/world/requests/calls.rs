@@ -7,6 +7,10 @@ use crate::replication::Answer;
 use crate::sim::{NodeId, OperationId};
 
 impl Requests {
+    pub fn forget_open_calls(&mut self) {
+        self.operations.forget_open_calls();
+    }
+
     pub fn on_read_for_call(&mut self, call: OperationId, read: OperationId) {
         if let Some(call) = self.operations.get_mut(call).filter(|call| call.ended.is_none()) {
             call.call.get_or_insert_default().read = Some(read);

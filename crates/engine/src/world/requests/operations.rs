@@ -275,6 +275,11 @@ impl OperationRecords {
         self.all.retain(|_, operation| operation.ended.is_some());
     }
 
+    /// Drops the pending calls, and the reads for them.
+    pub fn forget_open_calls(&mut self) {
+        self.all.retain(|_, one| one.ended.is_some() || (one.kind != OperationKind::Call && one.instance.is_none()));
+    }
+
     /// A client or a server has sent a message.
     pub fn on_sent(&mut self, from: NodeId, to: NodeId, message: &ClientMessage) {
         if let (ClientMessage::Answer { operation, answer, .. }, NodeId::Server(server)) = (message, from) {

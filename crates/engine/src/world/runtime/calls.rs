@@ -38,12 +38,25 @@ impl World {
         }
     }
 
-    fn start_call(&mut self, client: ClientId, service: FileId, group: GroupId, source: Source) -> OperationId {
+    pub(crate) fn start_call(
+        &mut self,
+        client: ClientId,
+        service: FileId,
+        group: GroupId,
+        source: Source,
+    ) -> OperationId {
         let target = self.cluster.member(group, ReadTarget::Primary);
         let call = self.new_operation(client.into(), OperationKind::Call, service, target);
         let call = self.begin(Operation { source, ..call });
         self.send_request(client, call, service, Request::Call, target);
         call
+    }
+
+    /// Stops the traffic, and drops every call and the reads for it.
+    pub(crate) fn forget_calls(&mut self) {
+        self.cluster.clients.forget_calls();
+        self.cluster.services.silence();
+        self.requests.forget_open_calls();
     }
 
     /// Whether the calls of a group come here. The protocol itself answers those of a service without any state.
@@ -83,12 +96,17 @@ impl World {
         let reserve = reserve.min(call.deadline.since(self.now).divided_by(2));
         let limits = QueueLimits { service_time: state.service_time(), length: state.queue, reserve };
         let queue = state.queues.entry(server).or_insert_with(|| CallQueue::new(incarnation));
+        debug_assert_eq!(queue.incarnation, incarnation, "a queue doesn't outlive its server's process");
         Some((Place { service, server }, queue.admit(self.now, call, limits)))
     }
 
-    fn schedule_end_of_call(&mut self, Place { service, server }: Place) {
-        if let Some(queue) = self.cluster.services.queue_mut(service, server).filter(|queue| queue.len() > 0) {
-            self.queue.push(queue.done_at, Due::CallServed { server, incarnation: queue.incarnation, service });
+    fn schedule_end_of_call(&mut self, place: Place) {
+        let queue = self.queue_at(place);
+        if queue.len() > 0 {
+            let done_at = queue.done_at;
+            let due = Due::CallServed { server: place.server, incarnation: queue.incarnation, service: place.service };
+            debug_assert!(done_at >= self.now, "no call is done before it has begun");
+            self.queue.push(done_at, due);
         }
     }
 
@@ -121,9 +139,7 @@ impl World {
         let read = self.begin(Operation { source: source.of_read(), instance: Some(server), ..read });
         self.requests.prepare_request(&self.cluster, read, file, &request);
         self.requests.on_read_for_call(call.operation, read);
-        if let Some(queue) = self.cluster.services.queue_mut(place.service, server) {
-            queue.on_read_started(read, call);
-        }
+        self.queue_at(place).on_read_started(read, call);
         self.ensure_reader(server);
         let is_healthy = |other: &ServerId| {
             self.cluster.can_store(*other) && self.cluster.can_communicate(server.into(), (*other).into())
@@ -134,10 +150,13 @@ impl World {
         let margin = self.cluster.settings.timing().round_trips(1) + reader.map_or(Span::ZERO, Client::tick);
         let left = call.deadline.max(self.now).since(self.now);
         let deadline = call.deadline - margin.min(left.divided_by(4));
+        let group = self.assessor().group_of(file);
+        let has_copy = self.cluster.copy_on_disk(server, group, file).is_some_and(|copy| copy.content.is_some());
         self.with_reader(server, |reader, now, effects| {
             for other in recovered {
                 reader.on_recovered(other);
             }
+            reader.set_local_copy(group, has_copy);
             reader.start_until(now..deadline, read, request, target, effects);
         });
     }
@@ -182,11 +201,15 @@ impl World {
         self.answer_call(Place { service, server }, call, answer);
     }
 
-    fn answer_call(&mut self, Place { service, server }: Place, call: HeldCall, answer: Answer) {
-        if let Some(queue) = self.cluster.services.queue_mut(service, server) {
-            queue.on_answered(self.now, call.operation, &answer);
-        }
-        self.send_answer(server, self.assessor().group_of(service), call, answer);
+    fn answer_call(&mut self, place: Place, call: HeldCall, answer: Answer) {
+        debug_assert!(self.cluster.servers.is_up(place.server), "only a running instance answers");
+        let now = self.now;
+        self.queue_at(place).on_answered(now, call.operation, &answer);
+        self.send_answer(place.server, self.assessor().group_of(place.service), call, answer);
+    }
+
+    fn queue_at(&mut self, Place { service, server }: Place) -> &mut CallQueue {
+        self.cluster.services.queue_mut(service, server).expect("an instance with a call has a queue")
     }
 
     fn send_answer(&mut self, server: ServerId, group: GroupId, call: HeldCall, answer: Answer) {

@@ -169,6 +169,7 @@ impl World {
     }
 
     fn assign_instances(&mut self, file: FileId, servers: Vec<ServerId>) {
+        debug_assert!(self.cluster.services.all[&file].wanted.is_some(), "listed instances never move");
         self.announce_instances(file, servers.clone());
         self.change_service_group(file, |service| service.servers = servers);
     }
@@ -180,11 +181,15 @@ impl World {
 
     /// Changes a service in the settings, in the catalogue and at the coordinator.
     fn change_service_group(&mut self, file: FileId, change: impl FnOnce(&mut ServiceSettings)) {
-        let Some(group) = self.cluster.catalogue.group(file) else { return };
+        let group = self.cluster.catalogue.group(file).expect("a service has a group");
         let name = self.cluster.catalogue.name_shared(file);
         let mut services = Arc::make_mut(&mut self.cluster.settings).services.iter_mut();
-        let Some(service) = services.find(|service| *service.name == *name) else { return };
+        let service = services.find(|service| *service.name == *name).expect("the settings list every service");
         change(service);
+        debug_assert!(
+            service.servers.iter().enumerate().all(|(index, server)| !service.servers[..index].contains(server)),
+            "a server has at most one instance of a service"
+        );
         let spec = GroupSpec { placement: GroupPlacement::Fixed(service.servers.clone()), protocol: service.protocol };
         self.cluster.catalogue.set_spec(group, spec.clone());
         self.with_coordinators(|node, now, out| node.change_group(now, group, spec.clone(), out));
@@ -212,6 +217,17 @@ impl World {
             self.cluster.services.given_up.insert(id);
             self.reassign_instances(None);
         }
+    }
+
+    /// Ends the repair delay of every killed instance that waits for its replacement. Returns whether there was one.
+    pub(crate) fn replace_instances_now(&mut self) -> bool {
+        let is_awaited = self.cluster.services.placed().any(|file| self.planner().awaited_replacement(file).is_some());
+        if is_awaited {
+            let killed: Vec<ServerId> = self.cluster.servers.ids().filter(|id| self.cluster.is_killed(*id)).collect();
+            self.cluster.services.given_up.extend(killed);
+            self.reassign_instances(None);
+        }
+        is_awaited
     }
 
     /// From now on no killed instance is replaced. A trial then shows what visitors get until the replacement.

@@ -92,6 +92,10 @@ impl CallQueue {
         if !self.has_room(now, call, limits) {
             return Admission::Answer(Answer::Overloaded);
         }
+        debug_assert!(
+            self.calls.iter().all(|held| held.operation != call.operation),
+            "an instance never holds the same call twice"
+        );
         self.known.insert(call.operation, KnownCall { deadline: call.deadline, answer: None });
         self.calls.push_back(call);
         if self.calls.len() > 1 {
@@ -121,7 +125,8 @@ impl CallQueue {
     }
 
     pub fn on_read_started(&mut self, read: OperationId, call: HeldCall) {
-        self.reading.insert(read, call);
+        let earlier = self.reading.insert(read, call);
+        debug_assert!(earlier.is_none(), "a read serves one call");
     }
 
     pub fn on_read_ended(&mut self, read: OperationId) -> Option<HeldCall> {
@@ -131,6 +136,7 @@ impl CallQueue {
     pub fn on_answered(&mut self, now: Time, call: OperationId, answer: &Answer) {
         self.active_at = now;
         if let Some(known) = self.known.get_mut(&call) {
+            debug_assert!(known.answer.is_none(), "an instance works on a call once");
             known.answer = Some(answer.clone());
         }
     }

@@ -136,8 +136,18 @@ impl Clients {
 
     /// Stops all workloads, and drops all pending operations.
     pub fn silence(&mut self) {
-        self.all.values_mut().for_each(|entry| entry.workload = None);
+        self.stop_workloads();
         self.iter_mut().for_each(Client::forget_operations);
+    }
+
+    pub fn stop_workloads(&mut self) {
+        self.all.values_mut().for_each(|entry| entry.workload = None);
+    }
+
+    /// Drops the pending calls, and the reads for them.
+    pub fn forget_calls(&mut self) {
+        self.all.values_mut().for_each(|entry| entry.client.forget_calls());
+        self.readers.values_mut().for_each(|reader| reader.client.forget_operations());
     }
 
     /// Starts the configured workloads. Returns the time of each one's first operation.

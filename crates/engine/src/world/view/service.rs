@@ -36,6 +36,15 @@ pub struct ServiceDescription {
     pub calls_per_second: u32,
 }
 
+impl ServiceDescription {
+    /// Whether it has traffic, and a limit on the calls that it can serve.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn can_be_overloaded(&self) -> bool {
+        self.capacity.is_some() && self.calls_per_second > 0
+    }
+}
+
 /// One call to a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]

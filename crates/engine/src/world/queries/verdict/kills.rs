@@ -1,0 +1,105 @@
+//! Which servers a verdict kills, and what each kill does to the services.
+
+use std::collections::BTreeMap;
+
+use super::Troubles;
+use crate::check::CopyHealth;
+use crate::sim::{NodeId, ServerId};
+use crate::world::engine::World;
+use crate::world::ledger::services::{ServiceVerdict, SinglePoint};
+use crate::world::requests::CLIENT;
+use crate::world::view::service::ServiceDescription;
+
+/// A service with more servers has only one of each role killed, or up to this many if that one matters.
+const EXHAUSTIVE_LIMIT: usize = 16;
+
+/// What a server is to a service. The kills of two servers in the same role have the same result.
+#[derive(PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
+struct Role {
+    has_instance: bool,
+    is_active: bool,
+    /// Whether it leads the group of the service's file, or answers its reads.
+    leads_file: bool,
+    is_in_sync: bool,
+    copy: Option<CopyHealth>,
+    can_store: bool,
+    reaches_visitors: bool,
+    reaches_leader: bool,
+    is_suspected: bool,
+}
+
+/// The results of the kills for one service.
+pub(super) struct TriedKills {
+    pub servers: Vec<ServerId>,
+    /// Whether those are all its servers.
+    pub is_exhaustive: bool,
+    pub single_points: Vec<SinglePoint>,
+}
+
+impl TriedKills {
+    pub fn has_fatal_kill(&self) -> bool {
+        self.single_points.iter().any(|point| point.trouble.verdict == ServiceVerdict::Down)
+    }
+}
+
+/// The kills that have been tried in one world, for any of its services.
+pub(super) struct KillTrials<'a> {
+    world: &'a World,
+    troubles: BTreeMap<ServerId, Troubles>,
+}
+
+impl<'a> KillTrials<'a> {
+    pub fn new(world: &'a World) -> Self {
+        Self { world, troubles: BTreeMap::new() }
+    }
+
+    pub fn of_service(&mut self, service: &ServiceDescription) -> TriedKills {
+        let all = self.world.servers_of_service(&service.name);
+        let mut servers = Vec::new();
+        for alike in self.world.by_role(service, &all) {
+            let matters = all.len() <= EXHAUSTIVE_LIMIT || self.single_point(&service.name, alike[0]).is_some();
+            servers.extend(alike.into_iter().take(if matters { EXHAUSTIVE_LIMIT } else { 1 }));
+        }
+        servers.sort_unstable();
+        let single_points = servers.iter().filter_map(|server| self.single_point(&service.name, *server)).collect();
+        TriedKills { is_exhaustive: servers.len() == all.len(), servers, single_points }
+    }
+
+    fn single_point(&mut self, name: &str, server: ServerId) -> Option<SinglePoint> {
+        let troubles = self.troubles.entry(server).or_insert_with(|| self.world.troubles_after_kill(server));
+        Some(SinglePoint { server, trouble: troubles.get(name)?.clone() })
+    }
+}
+
+impl World {
+    /// Groups the servers that have the same role.
+    fn by_role(&self, service: &ServiceDescription, servers: &[ServerId]) -> Vec<Vec<ServerId>> {
+        let cluster = &self.cluster;
+        let group = service.reads.and_then(|file| cluster.catalogue.group(file));
+        let leader = group.and_then(|group| cluster.group_status(group)?.leader);
+        let reader = group.and_then(|group| cluster.reader(group));
+        let in_sync = group.map(|group| cluster.answering(group, true)).unwrap_or_default();
+        let mut roles: Vec<(Role, Vec<ServerId>)> = Vec::new();
+        for &server in servers {
+            let reaches = |other: NodeId| other == server.into() || cluster.can_communicate(server.into(), other);
+            let copy = |(file, group)| self.requests.health(file, cluster.copy_on_disk(server, group, file));
+            let role = Role {
+                has_instance: service.servers.contains(&server),
+                is_active: service.active.contains(&server),
+                leads_file: leader == Some(server) || reader == Some(server),
+                is_in_sync: in_sync.contains(&server),
+                copy: service.reads.zip(group).map(copy),
+                can_store: cluster.can_store(server),
+                reaches_visitors: reaches(NodeId::Client(CLIENT)),
+                reaches_leader: leader.is_some_and(|leader| reaches(leader.into())),
+                is_suspected: cluster.is_suspected(server),
+            };
+            match roles.iter_mut().find(|(known, _)| *known == role) {
+                Some((_, alike)) => alike.push(server),
+                None => roles.push((role, vec![server])),
+            }
+        }
+        roles.into_iter().map(|(_, alike)| alike).collect()
+    }
+}

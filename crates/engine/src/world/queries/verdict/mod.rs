@@ -1,0 +1,202 @@
+//! The verdict about a service, which every front end and analysis shows.
+//!
+//! Whether a visitor gets an answer depends on every link, queue and protocol on the way. So the verdict comes from
+//! calls, kills and repairs in copies of the world.
+
+mod calls;
+mod kills;
+mod recovery;
+mod sentences;
+
+use std::collections::BTreeMap;
+
+use self::calls::Sample;
+use self::kills::KillTrials;
+use crate::sim::{ClientId, ServerId, Span};
+use crate::world::command::Command;
+use crate::world::engine::World;
+use crate::world::ledger::services::{ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint};
+use crate::world::requests::CLIENT;
+use crate::world::view::service::ServiceDescription;
+
+/// The time for elections beyond the policy's timeouts.
+const ELECTIONS: Span = Span::from_millis(1_000);
+/// The longest wait for a failover or an answer. A service that takes longer counts as down.
+const WAIT_LIMIT: Span = Span::from_millis(120_000);
+
+/// The services that are down or overloaded, by name.
+type Troubles = BTreeMap<String, ServiceTrouble>;
+
+impl World {
+    /// Why a service is down or overloaded now. It sends the visitors' calls in a copy of the world.
+    #[must_use]
+    pub fn service_trouble(&self, name: &str) -> Option<ServiceTrouble> {
+        self.describe_service(name)?;
+        self.present_troubles().remove(name)
+    }
+
+    /// What is still wrong with a service once a failover has had its time, before any instance is replaced.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn lasting_service_trouble(&self, name: &str) -> Option<ServiceTrouble> {
+        self.describe_service(name)?;
+        let mut trial = self.trial();
+        trial.wait_for_failover();
+        trial.lasting_troubles(CLIENT, Sample::Short).remove(name)
+    }
+
+    /// The troubles that one client has with the services of a cluster that has settled, by their names.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn settled_service_troubles(&self, client: ClientId) -> BTreeMap<String, ServiceTrouble> {
+        if self.service_names().next().is_none() {
+            return Troubles::new();
+        }
+        self.trial().lasting_troubles(client, Sample::Short)
+    }
+
+    /// What the kill of a server would do to a service, by trying it in a copy of the world. None also if the server
+    /// can't be killed.
+    #[must_use]
+    pub fn single_point(&self, name: &str, server: ServerId) -> Option<SinglePoint> {
+        if self.cluster.servers.get(server).is_none() || self.cluster.is_killed(server) {
+            return None;
+        }
+        Some(SinglePoint { server, trouble: self.troubles_after_kill(server).remove(name)? })
+    }
+
+    /// Each service's line in the ledger. One trial of a kill serves them all.
+    #[must_use]
+    pub fn service_rows(&self) -> Vec<ServiceRow> {
+        self.rows_of(&self.services())
+    }
+
+    /// A service's line in the ledger; none if there is no such service. This runs a trial for each of its servers.
+    #[must_use]
+    pub fn service_row(&self, name: &str) -> Option<ServiceRow> {
+        self.rows_of(&[self.describe_service(name)?]).pop()
+    }
+
+    fn services(&self) -> Vec<ServiceDescription> {
+        self.service_names().filter_map(|name| self.describe_service(name)).collect()
+    }
+
+    fn rows_of(&self, services: &[ServiceDescription]) -> Vec<ServiceRow> {
+        if services.is_empty() {
+            return Vec::new();
+        }
+        let troubles = self.present_troubles();
+        let mut kills = KillTrials::new(self);
+        let mut left_alone = None;
+        let row = |service: &ServiceDescription| match troubles.get(&service.name) {
+            Some(trouble) => {
+                let left_alone = left_alone.get_or_insert_with(|| self.left_alone());
+                self.troubled_row(service, trouble, left_alone, &mut kills)
+            }
+            None => self.working_row(service, &mut kills),
+        };
+        services.iter().map(row).collect()
+    }
+
+    fn troubled_row(
+        &self,
+        service: &ServiceDescription,
+        trouble: &ServiceTrouble,
+        left_alone: &recovery::Settled,
+        kills: &mut KillTrials<'_>,
+    ) -> ServiceRow {
+        let plan = self.recovery_plan(&service.name, left_alone);
+        let mut single_points = Vec::new();
+        if trouble.verdict == ServiceVerdict::Overloaded {
+            single_points = kills.of_service(service).single_points;
+            single_points.retain(|point| point.trouble.verdict == ServiceVerdict::Down);
+        }
+        let mut sentences = self.trouble_sentences(service, trouble, left_alone.troubles.get(&service.name), &plan);
+        sentences.extend(sentences::consequences(&single_points, ServiceVerdict::Down));
+        ServiceRow {
+            name: service.name.clone(),
+            verdict: trouble.verdict,
+            reason: sentences.join(" "),
+            advice: plan.first_advice(),
+            recovery: Some(plan.into()),
+            single_points,
+        }
+    }
+
+    fn working_row(&self, service: &ServiceDescription, kills: &mut KillTrials<'_>) -> ServiceRow {
+        let tried = kills.of_service(service);
+        let is_at_risk = tried.has_fatal_kill();
+        let verdict = if is_at_risk { ServiceVerdict::AtRisk } else { ServiceVerdict::Up };
+        let advice = if is_at_risk { self.redundancy_plan(service) } else { Vec::new() };
+        ServiceRow {
+            name: service.name.clone(),
+            verdict,
+            reason: self.working_sentences(service, verdict, &tried, &advice).join(" "),
+            advice: advice.into_iter().next(),
+            recovery: None,
+            single_points: tried.single_points,
+        }
+    }
+
+    fn present_troubles(&self) -> Troubles {
+        self.trial().try_calls(CLIENT, self.thorough_sample())
+    }
+
+    /// A cut link can make leaders come and go, so that calls fail only now and then.
+    fn thorough_sample(&self) -> Sample {
+        if self.cluster.network.cuts().next().is_some() { Sample::Long } else { Sample::Short }
+    }
+
+    fn troubles_after_kill(&self, server: ServerId) -> Troubles {
+        let mut trial = self.trial();
+        // A write could bring back a file that the kill destroys.
+        trial.silence_clients();
+        trial.apply(Command::Kill { server }).expect("a server that has not been killed can be");
+        trial.wait_for_failover();
+        trial.lasting_troubles(CLIENT, Sample::Short)
+    }
+
+    /// A copy of the world in which no call is under way, and no instance is replaced.
+    fn trial(&self) -> Self {
+        let mut trial = self.without_calls();
+        trial.stop_replacing_instances();
+        trial
+    }
+
+    fn without_calls(&self) -> Self {
+        let mut copy = self.clone();
+        copy.drop_events();
+        copy.forget_calls();
+        // Workloads matter to a call only if it has to wait for them.
+        if copy.settings().service_time == Span::ZERO {
+            copy.cluster.clients.stop_workloads();
+        }
+        copy
+    }
+
+    fn wait_for_failover(&mut self) {
+        let settings = self.settings();
+        let wait = settings.failover_time() + settings.timing().stretch(ELECTIONS);
+        self.run_for(wait.min(WAIT_LIMIT));
+    }
+
+    fn run_for(&mut self, span: Span) {
+        let until = self.now + span;
+        while self.next_at().is_some_and(|at| at <= until) {
+            self.step();
+            self.drop_events();
+        }
+        self.advance(until);
+    }
+
+    /// The first calls may only teach their client where a service and its file are now, so a trouble must repeat.
+    fn lasting_troubles(&mut self, visitors: ClientId, sample: Sample) -> Troubles {
+        let first = self.try_calls(visitors, sample);
+        if first.is_empty() {
+            return first;
+        }
+        let mut second = self.try_calls(visitors, sample);
+        second.retain(|name, _| first.contains_key(name));
+        second
+    }
+}
