@@ -157,7 +157,7 @@ export interface AuditOptions {
 }
 
 /** A failure to search for. */
-export type SearchGoal = "lost-write" | "invariant" | "outage" | "divergence" | "linearizability";
+export type SearchGoal = "lost-write" | "invariant" | "outage" | "divergence" | "linearizability" | "overload";
 
 /** A kind of fault that a search may inject. */
 export type SearchFault = "disk-loss" | "crash" | "power-cut" | "pause" | "partition" | "delay" | "timeout" | "membership" | "clock" | "rot" | "stall";

@@ -195,7 +195,7 @@ fn report_healthy(arguments: &Arguments, target: Output<'_>, session: &Session, 
         }
     }
     if let Some(service) = session.service_row(file) {
-        sentences = vec![service.reason, "No call has failed or was slow.".to_owned()];
+        sentences = vec![service.reason, "No call has failed, returned stale data or been slow.".to_owned()];
     } else {
         sentences.push(limits(session, Some(file)));
     }

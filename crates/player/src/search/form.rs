@@ -16,7 +16,17 @@ pub(crate) enum Change {
 
 pub(crate) fn goals(session: &Session) -> Vec<SearchGoal> {
     let can_diverge = session.description().has(Property::CanDiverge);
-    SearchGoal::ALL.iter().copied().filter(|goal| can_diverge || *goal != SearchGoal::Divergence).collect()
+    let world = session.world();
+    let can_overload = world
+        .service_names()
+        .filter_map(|name| world.describe_service(name))
+        .any(|service| service.can_be_overloaded());
+    let is_possible = |goal: &SearchGoal| match goal {
+        SearchGoal::Divergence => can_diverge,
+        SearchGoal::Overload => can_overload,
+        _ => true,
+    };
+    SearchGoal::ALL.iter().copied().filter(is_possible).collect()
 }
 
 pub(crate) struct Form {

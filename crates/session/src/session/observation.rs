@@ -162,18 +162,21 @@ impl Session {
     /// Each service's line in the ledger. It comes from trials, so it takes longer than the lines of the files.
     #[must_use]
     pub fn service_rows(&self) -> Vec<ServiceRow> {
-        self.world.service_names().filter_map(|name| self.service_row(name)).collect()
+        self.world.service_rows().into_iter().map(|row| self.named_row(row)).collect()
     }
 
     /// One service's line in the ledger; none if there is no such service.
     #[must_use]
     pub fn service_row(&self, name: &str) -> Option<ServiceRow> {
-        let mut row = self.world.service_row(name)?;
+        Some(self.named_row(self.world.service_row(name)?))
+    }
+
+    fn named_row(&self, mut row: ServiceRow) -> ServiceRow {
         row.reason = self.named(row.reason);
         for point in &mut row.single_points {
             point.trouble.cause = self.named(std::mem::take(&mut point.trouble.cause));
         }
-        Some(row)
+        row
     }
 
     /// Why a file can't be written or can't get its copies, and what to do next. None if it needs no operator.

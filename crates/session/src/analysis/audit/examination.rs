@@ -1,4 +1,4 @@
-//! Probes a settled world incrementally: a client tries to read, write and call services.
+//! Probes a settled world incrementally: a client tries to read and write, and each service gets its verdict.
 //!
 //! After a fault, a client with intact links reads the files, calls each service, and writes one file of each replica
 //! group. In an empty cluster it writes a new file. If this client fails, the report says that the fault harms all
@@ -14,7 +14,6 @@ use std::sync::Arc;
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, Span, Time};
-use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
@@ -43,7 +42,7 @@ enum NextRequests {
     /// The reads, starting at this index in `readable`.
     Read(usize),
     Write,
-    Call,
+    Services,
     Nothing,
 }
 
@@ -99,18 +98,17 @@ impl Examination {
             }
             // A write would bring back a lost file that a service reads.
             NextRequests::Read(_) => {
-                self.next = NextRequests::Call;
+                self.next = NextRequests::Services;
                 return None;
             }
             NextRequests::Write => {
                 self.next = NextRequests::Nothing;
                 (self.writes(world), ATTEMPTS)
             }
-            NextRequests::Call => {
+            NextRequests::Services => {
                 self.next = NextRequests::Write;
-                let call = |name: &String| (name.clone(), Command::Call { service: name.clone() });
-                let calls = self.subjects.services.iter().flat_map(|name| vec![call(name); calls_needed(world, name)]);
-                (calls.collect(), self.attempts_to_read(world))
+                self.outcome.services = world.settled_service_troubles(self.prober.client);
+                return None;
             }
             NextRequests::Nothing => return Some(std::mem::take(&mut self.outcome)),
         };
@@ -128,7 +126,7 @@ impl Examination {
         self.readable[range].iter().map(command).collect()
     }
 
-    /// The number of attempts for reads and calls. A client retries them until it times out, so one is enough if its
+    /// The number of attempts for reads. A client retries them until it times out, so one is enough if its
     /// timeout is long enough. If it still gets no answer, it is stuck on a node that is gone.
     fn attempts_to_read(&self, world: &World) -> usize {
         let client: ClientSettings = self.prober.settings(world).cloned().unwrap_or_default();
@@ -177,34 +175,9 @@ impl Examination {
                     }
                 }
             }
-            NextRequests::Call => {
-                for name in &self.subjects.services {
-                    let reasons: Vec<&String> =
-                        failed.iter().filter(|(of, _)| of == name).map(|(_, reason)| reason).collect();
-                    let some = if reasons.len() < calls_needed(world, name) { "for some calls " } else { "" };
-                    match reasons.first() {
-                        Some(reason) => self.outcome.unserved.extend([(name.clone(), format!("{some}{reason}"))]),
-                        None => {
-                            self.outcome.overloaded.extend(overload(world, name).map(|cause| (name.clone(), cause)));
-                        }
-                    }
-                }
-            }
-            NextRequests::Nothing => {}
+            NextRequests::Services | NextRequests::Nothing => {}
         }
     }
-}
-
-fn overload(world: &World, service: &str) -> Option<String> {
-    world.describe_service(service).filter(|service| service.capacity.is_some() && service.calls_per_second > 0)?;
-    let trouble = world.service_trouble(service)?;
-    (trouble.verdict == ServiceVerdict::Overloaded).then_some(trouble.cause)
-}
-
-/// Each active instance reads the file over its own links, so each gets a call.
-fn calls_needed(world: &World, service: &str) -> usize {
-    let reader = world.describe_service(service).filter(|service| service.reads.is_some());
-    reader.map_or(1, |service| service.active.len().clamp(1, BATCH_SIZE))
 }
 
 /// The name of the file that represents its group.

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::sim::ClientId;
+use replicarium_engine::world::ledger::ServiceVerdict;
 
-use super::probe::Aftermath;
+use super::probe::{Aftermath, Subjects};
 use super::report::{Harm, HarmDone};
 
 /// One harm to one file or service.
@@ -14,6 +15,8 @@ pub(super) struct Harmed {
     /// The only client affected; none if all are.
     pub(super) client: Option<ClientId>,
     pub(super) name: String,
+    /// Whether it is an overload that exists without any fault too, but with more capacity.
+    is_aggravated: bool,
 }
 
 /// The harms of one case, each with its reason.
@@ -21,7 +24,7 @@ pub(super) type Harms = BTreeMap<Harmed, String>;
 
 impl Harmed {
     pub(super) fn new(harm: Harm, client: Option<ClientId>, name: &str) -> Self {
-        Self { harm, client, name: name.to_owned() }
+        Self { harm, client, name: name.to_owned(), is_aggravated: false }
     }
 
     /// Whether the harm is already known, for this client or for all. A worse harm to the same name implies it.
@@ -32,27 +35,32 @@ impl Harmed {
             Harm::OverloadsService => to_all(Harm::StopsService),
             _ => false,
         };
-        known.contains(self) || to_all(self.harm) || is_implied
+        known.contains(self) || known.contains(&Self { client: None, ..self.clone() }) || is_implied
     }
 }
 
 /// The operations that failed for one client, or for all if `client` is none.
-pub(super) fn stopped(outcome: &Aftermath, client: Option<ClientId>) -> impl Iterator<Item = (Harmed, String)> + '_ {
-    let kinds = [
-        (Harm::StopsReads, &outcome.unreadable),
-        (Harm::StopsWrites, &outcome.unwritable),
-        (Harm::StopsService, &outcome.unserved),
-        (Harm::OverloadsService, &outcome.overloaded),
-    ];
-    kinds.into_iter().flat_map(move |(harm, names)| {
-        names.iter().map(move |(name, reason)| (Harmed::new(harm, client, name), reason.clone()))
-    })
+pub(super) fn stopped(outcome: &Aftermath, subjects: &Subjects, client: Option<ClientId>) -> Harms {
+    let mut harms = Harms::new();
+    for (harm, names) in [(Harm::StopsReads, &outcome.unreadable), (Harm::StopsWrites, &outcome.unwritable)] {
+        harms.extend(names.iter().map(|(name, reason)| (Harmed::new(harm, client, name), reason.clone())));
+    }
+    for (name, trouble) in &outcome.services {
+        let harmed = if trouble.verdict == ServiceVerdict::Overloaded {
+            let is_aggravated = subjects.overloads.get(name).is_some_and(|before| trouble.is_worse_than(before));
+            Harmed { is_aggravated, ..Harmed::new(Harm::OverloadsService, client, name) }
+        } else {
+            Harmed::new(Harm::StopsService, client, name)
+        };
+        harms.insert(harmed, trouble.cause.clone());
+    }
+    harms
 }
 
 /// Groups the harms by kind, client and reason.
 pub(super) fn by_reason(harms: &Harms) -> Vec<HarmDone> {
     let mut done: Vec<HarmDone> = Vec::new();
-    for (Harmed { harm, client, name }, reason) in harms {
+    for (Harmed { harm, client, name, .. }, reason) in harms {
         let is_like = |known: &&mut HarmDone| (known.harm, known.client, &known.reason) == (*harm, *client, reason);
         if let Some(known) = done.iter_mut().find(is_like) {
             known.files.push(name.clone());

@@ -99,8 +99,8 @@ impl IdleCase {
                 let (world, examination) = &mut **current.get_or_insert_with(begin);
                 if let Some(outcome) = examination.step(world) {
                     let known: BTreeSet<Harmed> = harms.keys().cloned().collect();
-                    let stopped = stopped(&outcome, prober.is_separate.then_some(prober.client));
-                    harms.extend(stopped.filter(|(harmed, _)| !harmed.is_known(&known)));
+                    let stopped = stopped(&outcome, &initial.subjects, prober.is_separate.then_some(prober.client));
+                    harms.extend(stopped.into_iter().filter(|(harmed, _)| !harmed.is_known(&known)));
                     probe_clients.pop_front();
                     *current = None;
                 }

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{FileId, GroupId};
-use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{MAIN_GROUP, World};
+use replicarium_engine::world::ledger::{ServiceTrouble, ServiceVerdict, Verdict};
+use replicarium_engine::world::{MAIN_GROUP, ServiceDescription, World};
 
 /// A file that is examined.
 #[derive(Clone, Debug)]
@@ -32,6 +32,8 @@ pub(crate) struct Subjects {
     /// The number of files that are skipped because of the limit.
     pub(crate) left_out: usize,
     pub(crate) services: Vec<String>,
+    /// The services that are overloaded without any fault.
+    pub(crate) overloads: BTreeMap<String, ServiceTrouble>,
 }
 
 /// The harmed files and services by name, each with the reason.
@@ -40,8 +42,7 @@ pub(crate) struct Aftermath {
     pub(crate) lost: BTreeMap<String, String>,
     pub(crate) unreadable: BTreeMap<String, String>,
     pub(crate) unwritable: BTreeMap<String, String>,
-    pub(crate) unserved: BTreeMap<String, String>,
-    pub(crate) overloaded: BTreeMap<String, String>,
+    pub(crate) services: BTreeMap<String, ServiceTrouble>,
 }
 
 impl Subjects {
@@ -54,8 +55,14 @@ impl Subjects {
             .collect();
         let left_out = files.len().saturating_sub(limit);
         files.truncate(limit);
-        let services = world.service_names().map(str::to_owned).collect();
-        Self { files, left_out, services }
+        let services: Vec<String> = world.service_names().map(str::to_owned).collect();
+        let overload = |name: &String| {
+            world.describe_service(name).filter(ServiceDescription::can_be_overloaded)?;
+            let trouble = world.lasting_service_trouble(name)?;
+            (trouble.verdict == ServiceVerdict::Overloaded).then(|| (name.clone(), trouble))
+        };
+        let overloads = services.iter().filter_map(overload).collect();
+        Self { files, left_out, services, overloads }
     }
 }
 

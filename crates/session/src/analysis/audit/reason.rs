@@ -1,4 +1,4 @@
-//! Why a read, write or call failed, as a clause.
+//! Why a read or a write failed, as a clause.
 
 use replicarium_engine::check::{Claim, Oracle as _};
 use replicarium_engine::sim::{FileId, OperationId};
@@ -12,9 +12,9 @@ pub(super) fn of_ending(world: &World, kind: &EventKind) -> Option<(OperationId,
     let (operation, reason) = match kind {
         EventKind::OperationFound { operation, corrupt: true, .. } => (operation, CORRUPT.to_owned()),
         EventKind::OperationFound { operation, version: None, .. } => (operation, NO_SUCH_FILE.to_owned()),
-        EventKind::OperationDone { operation, .. }
-        | EventKind::OperationFound { operation, .. }
-        | EventKind::OperationServed { operation, .. } => return Some((*operation, None)),
+        EventKind::OperationDone { operation, .. } | EventKind::OperationFound { operation, .. } => {
+            return Some((*operation, None));
+        }
         EventKind::OperationRefused { operation, .. } | EventKind::OperationUnknown { operation, .. } => {
             (operation, world.failure(*operation).map_or_else(|| NO_ANSWER.to_owned(), ToString::to_string))
         }

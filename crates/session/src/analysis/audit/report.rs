@@ -20,7 +20,7 @@ pub enum Harm {
     StopsReads,
     /// A file can't be written.
     StopsWrites,
-    /// A service answers no calls.
+    /// A service is down.
     StopsService,
     /// A service answers, but gets more calls than it can serve.
     OverloadsService,

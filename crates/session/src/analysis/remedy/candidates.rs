@@ -32,7 +32,9 @@ pub(crate) fn helpful(
     let mut singles = RemedyChange::candidates(scenario, &policy, copies, edited_as(session));
     if let Some(service) = &service {
         singles.retain(|change| concerns_service(*change, service, trouble));
-        singles.extend(services::candidates(service, session.world.servers().count()));
+        if trouble.is_about_availability() {
+            singles.extend(services::candidates(service, session.world.servers().count()));
+        }
         singles.sort_by_key(|change| change.price());
     }
     let id = session.world.files().find(|id| session.file_name(*id) == file);

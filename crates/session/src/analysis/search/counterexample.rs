@@ -140,7 +140,11 @@ impl Counterexample {
 
 fn explain(session: &Session, target: &Target, failure: ReachedGoal) -> (String, Vec<Step>) {
     let explanation = match (failure.goal, failure.probe) {
-        (SearchGoal::Outage, Some(probe)) => session.explain_operation_from_events(&target.name, probe).ok(),
+        // A service whose last call has succeeded is down for its other calls.
+        (SearchGoal::Outage, Some(probe)) => session
+            .explain_operation_from_events(&target.name, probe)
+            .or_else(|_| session.explain_from_events(&target.name))
+            .ok(),
         (SearchGoal::Divergence, _) => Some(session.explain_divergence_from_events(&target.name)),
         (SearchGoal::Linearizability, _) => Some(session.explain_anomaly_from_events(&target.name)),
         _ => session.explain_from_events(&target.name).ok(),

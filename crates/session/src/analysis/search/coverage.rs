@@ -114,9 +114,9 @@ impl Coverage {
     }
 
     /// One sentence that says which failures these schedules didn't show.
-    pub(super) fn nothing_found(&self, except: Option<SearchGoal>) -> String {
+    pub(super) fn nothing_found(&self, except: &[SearchGoal]) -> String {
         let nouns: Vec<&str> =
-            self.goals.iter().filter(|goal| Some(**goal) != except).map(|goal| goal.noun()).collect();
+            self.goals.iter().filter(|goal| !except.contains(goal)).map(|goal| goal.noun()).collect();
         let nouns = match nouns.split_last() {
             None => "failure".to_owned(),
             Some((only, [])) => (*only).to_owned(),

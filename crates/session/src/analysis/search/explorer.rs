@@ -25,8 +25,10 @@ pub(super) struct Explorer {
     pub is_opening: bool,
     /// They follow the last schedule.
     pub experiments: Experiments,
-    /// The first anomaly that the policy allows, and its number. It would hide worse failures, so the search continues.
+    /// The first failure that the design allows, and its number. It would hide worse failures, so the search continues.
     pub fallback: Option<(u64, Box<ScheduleRun>)>,
+    /// The goals of all such failures.
+    pub allowed_goals: Vec<SearchGoal>,
 }
 
 /// A part of a search: every `stride`-th schedule, from the number `first` on.
@@ -64,6 +66,7 @@ impl Explorer {
             trial: None,
             experiments,
             fallback: None,
+            allowed_goals: Vec::new(),
         }
     }
 
@@ -110,6 +113,9 @@ impl Explorer {
                 return Explored::Failed(trial);
             }
             Some(failure) if failure.is_allowed && self.origin.goals.len() > 1 => {
+                if !self.allowed_goals.contains(&failure.goal) {
+                    self.allowed_goals.push(failure.goal);
+                }
                 self.fallback.get_or_insert((self.number, trial));
             }
             Some(_) => return Explored::Failed(trial),

@@ -66,8 +66,8 @@ pub struct SearchResult {
     pub counterexample: Option<Counterexample>,
     /// What it tried, up to and including the failing schedule.
     pub coverage: Coverage,
-    /// False if it was stopped before it had found a failure or tried all its schedules. An anomaly that the policy allows
-    /// doesn't end a search that has other goals too.
+    /// False if it was stopped before it had found a failure or tried all its schedules. An overload, or an anomaly that
+    /// the policy allows, doesn't end a search that has other goals too.
     pub is_complete: bool,
     /// The result in a sentence or two.
     pub sentence: String,
@@ -179,7 +179,7 @@ impl Search {
         }
         sentences.extend(counterexample.as_ref().map(|found| found.sentence.clone()));
         if !is_early {
-            sentences.push(coverage.nothing_found(counterexample.as_ref().map(|found| found.goal)));
+            sentences.push(coverage.nothing_found(&explorer.allowed_goals));
             if explorer.origin.has_only_loads {
                 sentences.extend(coverage.small_cases());
             }

@@ -21,6 +21,8 @@ use crate::session::{HistoryRecorder, Session};
 
 /// The most files or services that a search uses.
 const TARGETS_LIMIT: usize = 3;
+/// The most calls per second that run throughout every schedule. More would leave no time for the schedules.
+const TRAFFIC_LIMIT: u32 = 500;
 /// The name of the file that the search writes if the run has none.
 const NEW_FILE: &str = "search.txt";
 /// The name of the second file of loads.
@@ -62,6 +64,10 @@ pub(super) struct Origin {
     pub zones: Vec<(ServerId, ZoneId)>,
     /// The commands that end the faults of the run so far.
     pub repairs: Vec<Command>,
+    /// Whether the services' traffic runs throughout every schedule.
+    pub has_traffic: bool,
+    /// The commands that resume the traffic for a verdict, if it doesn't.
+    pub resumed_traffic: Vec<Command>,
     /// The operations on the targets so far.
     pub history: HistoryRecorder,
     pub unit: Span,
@@ -95,6 +101,16 @@ impl Origin {
         if stop_workloads(&mut session) {
             notes.push("The clients' workloads were stopped.".to_owned());
         }
+        let overloadable: Vec<String> = services(&session.world)
+            .filter(ServiceDescription::can_be_overloaded)
+            .map(|service| service.name)
+            .collect();
+        let resumed_traffic = pause_heavy_traffic(&mut session);
+        if !resumed_traffic.is_empty() {
+            notes.push(format!(
+                "The traffic exceeds {TRAFFIC_LIMIT} calls per second, so it ran only when a service was judged."
+            ));
+        }
         let names = choose_names(&mut session, settings.file.as_deref(), planned, &mut notes)?;
         let mut targets: Vec<Target> = names.into_iter().filter_map(|name| Target::new(&session.world, name)).collect();
         drop_equivalent(&session.world, &mut targets);
@@ -110,6 +126,10 @@ impl Origin {
         targets.sort_by_key(|target| target.roles.members.len());
         if targets.iter().any(|target| target.file.is_none()) {
             notes.push(format!("A service only had to answer again once the faults had ended. {ROUTER_ASSUMPTION}"));
+        }
+        let can_overload = targets.iter().any(|target| overloadable.contains(&target.name));
+        if !can_overload && settings.goals == [SearchGoal::Overload] {
+            return Err(SearchError::NoCapacity);
         }
         let mut history = HistoryRecorder::default();
         history.read(&session, usize::MAX);
@@ -133,27 +153,11 @@ impl Origin {
                 && match goal {
                     SearchGoal::Outage => settles,
                     SearchGoal::Divergence => can_diverge,
+                    SearchGoal::Overload => can_overload,
                     _ => true,
                 }
         };
-        let mut repairs: Vec<Command> = Vec::new();
-        for repair in session.command_history().iter().filter_map(|timed| timed.command.repair()) {
-            if !repairs.contains(&repair) {
-                repairs.push(repair);
-            }
-        }
-        let group = targets.first().map_or(MAIN_GROUP, |target| target.group);
-        let kinds = settings.kinds.clone().unwrap_or_else(|| usual_faults(world, group));
-        let is_possible = |kind: &SearchFault| match kind {
-            SearchFault::DiskLoss | SearchFault::Rot => settings.lost_disks > 0,
-            SearchFault::Timeout => targets.iter().any(|target| world.description(target.group).has_elections()),
-            _ => true,
-        };
-        let chosen = SearchFault::ALL.iter().copied().filter(|kind| kinds.contains(kind));
-        let (kinds, impossible): (Vec<SearchFault>, Vec<SearchFault>) = chosen.partition(is_possible);
-        if settings.faults > 0 && kinds.is_empty() && !impossible.is_empty() {
-            return Err(SearchError::NoFault);
-        }
+        let kinds = possible_faults(world, settings, &targets)?;
         Ok(Self {
             goals: SearchGoal::ALL.iter().copied().filter(is_checked).collect(),
             faults: if kinds.is_empty() { 0 } else { settings.faults },
@@ -171,7 +175,9 @@ impl Origin {
             failover: world.settings().failover_time().min(settling_limit(world)),
             settling: settling_time(world).min(settling_limit(world)),
             first_event,
-            repairs,
+            repairs: repairs_of(&session),
+            has_traffic: services(world).any(|service| service.calls_per_second > 0),
+            resumed_traffic,
             history,
             targets,
             notes,
@@ -246,11 +252,59 @@ fn stop_workloads(session: &mut Session) -> bool {
     let clients = session.world.clients().zip(&session.settings().clients);
     let running = clients.filter(|(_, settings)| settings.workload.is_some());
     let stop = |(client, _)| Command::SetWorkload { client, rate_per_second_hundredths: Some(0), read_percent: None };
-    let services = session.world.service_names().filter_map(|name| session.world.describe_service(name));
-    let traffic = services.filter(|service| service.calls_per_second > 0);
-    let stop_traffic = |service: ServiceDescription| Command::SetTraffic { service: service.name, calls_per_second: 0 };
-    let commands: Vec<Command> = running.map(stop).chain(traffic.map(stop_traffic)).collect();
+    let commands: Vec<Command> = running.map(stop).collect();
     commands.into_iter().filter(|command| session.apply(command.clone()).is_ok()).count() > 0
+}
+
+fn services(world: &World) -> impl Iterator<Item = ServiceDescription> + '_ {
+    world.service_names().filter_map(|name| world.describe_service(name))
+}
+
+/// Returns the commands that resume it.
+fn pause_heavy_traffic(session: &mut Session) -> Vec<Command> {
+    let busy: Vec<ServiceDescription> = services(&session.world).filter(|one| one.calls_per_second > 0).collect();
+    if busy.iter().map(|service| service.calls_per_second).sum::<u32>() <= TRAFFIC_LIMIT {
+        return Vec::new();
+    }
+    let mut resumed = Vec::new();
+    for ServiceDescription { name, calls_per_second, .. } in busy {
+        if session.apply(Command::SetTraffic { service: name.clone(), calls_per_second: 0 }).is_ok() {
+            resumed.push(Command::SetTraffic { service: name, calls_per_second });
+        }
+    }
+    resumed
+}
+
+/// The commands that end the faults of a run.
+fn repairs_of(session: &Session) -> Vec<Command> {
+    let mut repairs: Vec<Command> = Vec::new();
+    for repair in session.command_history().iter().filter_map(|timed| timed.command.repair()) {
+        if !repairs.contains(&repair) {
+            repairs.push(repair);
+        }
+    }
+    repairs
+}
+
+/// The chosen kinds of fault that can happen to the targets.
+fn possible_faults(
+    world: &World,
+    settings: &SearchSettings,
+    targets: &[Target],
+) -> Result<Vec<SearchFault>, SearchError> {
+    let group = targets.first().map_or(MAIN_GROUP, |target| target.group);
+    let kinds = settings.kinds.clone().unwrap_or_else(|| usual_faults(world, group));
+    let is_possible = |kind: &SearchFault| match kind {
+        SearchFault::DiskLoss | SearchFault::Rot => settings.lost_disks > 0,
+        SearchFault::Timeout => targets.iter().any(|target| world.description(target.group).has_elections()),
+        _ => true,
+    };
+    let chosen = SearchFault::ALL.iter().copied().filter(|kind| kinds.contains(kind));
+    let (kinds, impossible): (Vec<SearchFault>, Vec<SearchFault>) = chosen.partition(is_possible);
+    if settings.faults > 0 && kinds.is_empty() && !impossible.is_empty() {
+        return Err(SearchError::NoFault);
+    }
+    Ok(kinds)
 }
 
 /// Each adjustable file has its own group, but those with the same protocol, servers and leader fail alike.

@@ -7,7 +7,7 @@ use replicarium_engine::text::quoted;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use crate::analysis::why::troubles::{Sought, anomaly, divergence, failure, invariant, loss};
+use crate::analysis::why::troubles::{Sought, anomaly, divergence, failure, invariant, loss, service};
 
 /// A failure to search for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,11 +24,14 @@ pub enum SearchGoal {
     Outage,
     /// Two sites still differ after all faults have ended and they have had time to catch up.
     Divergence,
+    /// A service can't serve its traffic while the faults last.
+    Overload,
 }
 
 impl SearchGoal {
     /// All goals. If a schedule reaches several, the first one is reported.
-    pub const ALL: &[Self] = &[Self::LostWrite, Self::Invariant, Self::Outage, Self::Divergence, Self::Linearizability];
+    pub const ALL: &[Self] =
+        &[Self::LostWrite, Self::Invariant, Self::Outage, Self::Divergence, Self::Linearizability, Self::Overload];
 
     /// Its name on the command line and in JSON.
     #[must_use]
@@ -55,6 +58,7 @@ impl SearchGoal {
             Self::Linearizability => &anomaly::SOUGHT,
             Self::Outage => &failure::SOUGHT,
             Self::Divergence => &divergence::SOUGHT,
+            Self::Overload => &service::SOUGHT,
         }
     }
 }
@@ -254,4 +258,7 @@ pub enum SearchError {
     /// The run can't be written as a scenario, for the given reason.
     #[error("the search can't start, because this run can't be written as a scenario: {0}")]
     NotAScenario(String),
+    /// The only goal is an overload, but no service has both traffic and a capacity.
+    #[error("only a service with traffic and a capacity can be overloaded; set both, or choose another goal")]
+    NoCapacity,
 }

@@ -100,12 +100,15 @@ impl Shrinker {
         }
     }
 
-    /// An outage or a divergence keeps its ending, since it counts only once all faults have ended.
+    /// An outage or a divergence keeps its ending, since it counts only once all faults have ended. An overload is
+    /// judged as that ending begins.
     fn concrete(&self, origin: &Origin) -> Schedule {
         let all = self.best.commands(origin);
         let now = self.best.session.now();
         let (commands, ending) = match self.goal {
-            Some(SearchGoal::Outage | SearchGoal::Divergence) => (&all[..self.best.decided], ScheduleEnd::Probe),
+            Some(SearchGoal::Outage | SearchGoal::Divergence | SearchGoal::Overload) => {
+                (&all[..self.best.decided], ScheduleEnd::Probe)
+            }
             _ => (all, ScheduleEnd::Watch(now)),
         };
         let mut decisions = Vec::new();

@@ -84,7 +84,7 @@ pub enum WhyError {
 
 impl Session {
     /// Explains the worst current problem of a file. Of its operations, only the last counts. For a service, it explains
-    /// why that is down or overloaded, or else its last failed call, or else its slowest call, if that was slow.
+    /// why that is down or overloaded, or else its last failed call, its last stale answer, or a slow call.
     ///
     /// It repeats the run with fewer faults to find the causes, up to a limit. [`CauseSearch`] does the same
     /// incrementally.

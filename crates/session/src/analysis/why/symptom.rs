@@ -13,7 +13,7 @@ use super::troubles::failure::Failed;
 use super::troubles::loss::Lost;
 use super::troubles::outage::Outage;
 use super::troubles::probed::Probed;
-use super::troubles::service::{SlowCall, Unserved, failed_calls, slowest_call};
+use super::troubles::service::{SlowCall, Unserved, bad_reads, failed_calls, slowest_call};
 use super::troubles::{Kind, row_of};
 use super::{Trouble, WhyError};
 use crate::session::{Session, Subject};
@@ -51,7 +51,7 @@ impl Symptom {
         Self::worst(session, &row).ok_or_else(|| WhyError::NothingWrong(name.to_owned()))
     }
 
-    /// Its present trouble, or else its last failed call, or else its slowest one.
+    /// Its present trouble, or else its last failed call, its last stale answer or its slowest call.
     fn of_service(session: &Session, service: &ServiceDescription) -> Option<Self> {
         if let Some(unserved) = Unserved::of(session, &service.name) {
             let file = service.reads.filter(|_| unserved.trouble.lacks_file).map(|file| session.file_name(file));
@@ -59,7 +59,8 @@ impl Symptom {
             return Some(Self::Unserved(unserved, of_file));
         }
         let failed = failed_calls(session, service.id).next_back().and_then(|event| Some(ended(&event.kind)?.0));
-        Self::of_operation(session, failed.or_else(|| slowest_call(session, service.id))?).ok()
+        let wrong = failed.or_else(|| bad_reads(session, service).next_back());
+        Self::of_operation(session, wrong.or_else(|| slowest_call(session, service.id))?).ok()
     }
 
     /// Whether a service is free of it in a changed run, and of what it could have turned into.
@@ -69,6 +70,7 @@ impl Symptom {
         }
         failed_calls(run, service.id).next().is_none()
             && (self.trouble() != Trouble::Slow || slowest_call(run, service.id).is_none())
+            && (!matches!(self, Self::Read(_)) || bad_reads(run, service).next().is_none())
             && run.world.lasting_service_trouble(&service.name).is_none()
     }
 

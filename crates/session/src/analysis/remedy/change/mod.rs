@@ -64,6 +64,11 @@ pub enum RemedyChange {
     },
     /// Let all instances of the service take calls.
     ShareLoad,
+    /// Let more calls wait at each instance of the service.
+    Queue {
+        /// How many can wait.
+        length: u16,
+    },
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -147,6 +152,7 @@ impl RemedyChange {
             Self::ReadFromPrimary | Self::ShareLoad => (Price::Load, 0),
             Self::Instances { instances } => (Price::Disks, instances),
             Self::IdempotencyKey => (Price::NextToNothing, 0),
+            Self::Queue { .. } => (Price::Waiting, 0),
             Self::AnyStandby | Self::DefaultRule(_) => (Price::Trust, 0),
             Self::AckLevel(_) => (Price::Waiting, 0),
             Self::ArchiveLog | Self::OffSiteBackups => (Price::Disks, 0),
@@ -174,6 +180,7 @@ impl RemedyChange {
                     })
             }
             Self::OffSiteBackups => trouble.is_loss(),
+            Self::Queue { .. } => trouble == Trouble::Overloaded,
             Self::IdempotencyKey => matches!(trouble, Trouble::AppliedTwice | Trouble::Inconsistent),
             Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => {
                 happened(|kind| matches!(kind, EventKind::CopyRotted { .. }))
@@ -246,7 +253,7 @@ impl RemedyChange {
             // One may be valid only with another, so `system::changed` applies them together.
             Self::System(_) => {}
             #[expect(clippy::match_same_arms, reason = "`services::apply` knows the service")]
-            Self::Instances { .. } | Self::ShareLoad => {}
+            Self::Instances { .. } | Self::ShareLoad | Self::Queue { .. } => {}
             Self::AckLevel(least) => ack_level::raise_clients(&mut settings.policy, least),
             Self::DefaultRule(name) => settings.policy.control = defaults::with_default(settings.policy.control, name),
             Self::AnyStandby => settings.policy.control.standbys = Standbys::default(),
@@ -374,6 +381,7 @@ impl RemedyChange {
             Self::OneMoreServer => "one more machine",
             Self::Instances { .. } => "more servers that run the service",
             Self::ShareLoad => "no idle standby, so a failure takes capacity away",
+            Self::Queue { .. } => "longer waits while the service is busy",
             Self::DefaultTimeouts => "a longer wait before a client learns of a failure",
             Self::Setting(_) | Self::System(_) if self.weakens() => "a weaker guarantee",
             Self::Setting(_) | Self::System(_) | Self::DefaultRule(_) => "the setting's usual trade-off",
@@ -390,6 +398,7 @@ impl RemedyChange {
             Self::Copies { copies } => format!("keep {copies} copies of the file"),
             Self::Instances { instances } => format!("run {instances} instances of the service"),
             Self::ShareLoad => "let the instances share the load".to_owned(),
+            Self::Queue { length } => format!("let {length} calls wait at each instance"),
             Self::ThreeCoordinators => "run the coordinator on three nodes".to_owned(),
             Self::OneMoreServer => "add one server in a new zone".to_owned(),
             Self::Setting(setting) => setting.describe(),

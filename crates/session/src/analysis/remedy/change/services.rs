@@ -1,4 +1,4 @@
-//! The changes that help a service: more instances, shared load, and reads from the primary.
+//! The changes that help a service: more instances, shared load, a longer queue, and reads from the primary.
 
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::replication::ProtocolKind;
@@ -9,6 +9,8 @@ use super::RemedyChange;
 
 /// How many more instances are tried, beyond those that the traffic needs.
 const SPARE_INSTANCES: usize = 2;
+/// The queues that are tried against bursts of calls.
+const LONGER_QUEUES: [u16; 2] = [100, 1_000];
 
 /// One instance more than there are servers is tried together with a server.
 pub(crate) fn candidates(service: &ServiceDescription, servers: usize) -> Vec<RemedyChange> {
@@ -16,7 +18,17 @@ pub(crate) fn candidates(service: &ServiceDescription, servers: usize) -> Vec<Re
     let needed = service.capacity.map_or(0, |capacity| service.calls_per_second.div_ceil(capacity)) as usize;
     let counts = (now + 1).max(needed)..=(now.max(needed) + SPARE_INSTANCES).min(servers + 1);
     let more = counts.filter_map(|count| Some(RemedyChange::Instances { instances: u8::try_from(count).ok()? }));
-    (!service.shares_load).then_some(RemedyChange::ShareLoad).into_iter().chain(more).collect()
+    let mut changes = Vec::new();
+    // A queue only postpones the overload of too few instances.
+    if service.can_be_overloaded() && needed <= service.active.len() {
+        let longer = LONGER_QUEUES.into_iter().filter(|length| *length > service.queue);
+        changes.extend(longer.map(|length| RemedyChange::Queue { length }));
+    }
+    if !service.shares_load {
+        changes.push(RemedyChange::ShareLoad);
+    }
+    changes.extend(more);
+    changes
 }
 
 /// Changes a scenario's declaration of a service. Reads go to the primary in all of them.
@@ -35,6 +47,7 @@ pub(crate) fn apply(change: RemedyChange, scenario: &mut Scenario, service: Opti
                 }
                 ("mode", "active-active".to_owned())
             }
+            RemedyChange::Queue { length } if is_subject => ("queue", length.to_string()),
             RemedyChange::ReadFromPrimary if declared_to_read_replicas(scenario).contains(&name) => {
                 ("read_from", "primary".to_owned())
             }
@@ -76,6 +89,10 @@ pub(crate) fn translate(change: RemedyChange, mut command: Command) -> Command {
         (RemedyChange::ShareLoad, Command::AddService { options, .. } | Command::SetService { options, .. }) => {
             options.retain(|option| !matches!(option, ServiceOption::Mode(_)));
             options.insert(0, ServiceOption::active_active());
+        }
+        (RemedyChange::Queue { length }, Command::AddService { options, .. } | Command::SetService { options, .. }) => {
+            options.retain(|option| !matches!(option, ServiceOption::Queue(_)));
+            options.push(ServiceOption::Queue(length));
         }
         _ => {}
     }

@@ -1,6 +1,6 @@
 //! The end of a trial: the final requests, and the judgement.
 
-use replicarium_engine::client::Outcome;
+use replicarium_engine::client::{Outcome, Refusal};
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::ledger::Verdict;
@@ -44,6 +44,10 @@ impl ScheduleRun {
         self.phase = match self.schedule.ending {
             ScheduleEnd::Watch(until) => Phase::Watching(until),
             ScheduleEnd::Probe => {
+                self.overloaded = self.continued_to_overload(origin, target);
+                if self.goal == Some(SearchGoal::Overload) || origin.goals == [SearchGoal::Overload] {
+                    return self.end(origin, target, None);
+                }
                 self.repair_all();
                 self.begin_wait(origin, target, ScheduledWait::Recovery);
                 let deadline = self.session.now() + origin.settling;
@@ -70,7 +74,7 @@ impl ScheduleRun {
         let world = &self.session.world;
         match probe.pending.map(|pending| (pending, world.outcome_of(pending.operation))) {
             Some((_, None)) => self.begin_wait(origin, target, ScheduledWait::For(Moment::Response)),
-            Some((PendingProbe { operation, is_late }, Some(Outcome::Refused(_) | Outcome::Unknown))) => {
+            Some((PendingProbe { operation, is_late }, Some(outcome))) if is_outage(outcome) => {
                 probe.pending = None;
                 probe.failures += usize::from(is_late);
                 if probe.failures == FAILED_PROBES {
@@ -83,7 +87,16 @@ impl ScheduleRun {
             {
                 self.begin_wait(origin, target, ScheduledWait::Units(SHORT_WAIT_UNITS));
             }
-            Some(_) if probe.has_written => return self.end(origin, target, None),
+            Some((PendingProbe { operation, is_late }, _)) if probe.has_written => {
+                if !self.is_service_down(origin, target) {
+                    return self.end(origin, target, None);
+                }
+                if is_late {
+                    return self.end(origin, target, Some(operation));
+                }
+                probe.pending = None;
+                self.begin_wait(origin, target, ScheduledWait::Until(probe.deadline));
+            }
             Some(_) => {
                 probe.pending = None;
                 probe.has_written = true;
@@ -126,7 +139,18 @@ impl ScheduleRun {
 
     fn end(&mut self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) {
         self.failure = self.judge(origin, target, failed_probe);
+        if self.failure.is_none()
+            && let Some(overloaded) = self.overloaded.take()
+        {
+            self.session = *overloaded;
+            let goal = SearchGoal::Overload;
+            self.failure = Some(ReachedGoal { goal, probe: None, is_allowed: true, file: TargetFile::Main });
+        }
         self.phase = Phase::Ended;
+    }
+
+    pub(super) fn seeks(&self, origin: &Origin, goal: SearchGoal) -> bool {
+        origin.goals.contains(&goal) && self.goal.is_none_or(|only| only == goal)
     }
 
     pub(super) fn judge(
@@ -164,8 +188,10 @@ impl ScheduleRun {
                 let has_settled = matches!(self.phase, Phase::Probing(_)) && failed_probe.is_none();
                 (has_settled && self.sites_differ(origin, target)).then_some(TargetFile::Main)
             }
+            // It is judged before the repairs.
+            SearchGoal::Overload => None,
         };
-        let mut goals = origin.goals.iter().copied().filter(|goal| self.goal.is_none_or(|only| only == *goal));
+        let mut goals = origin.goals.iter().copied().filter(|goal| self.seeks(origin, *goal));
         let (goal, file) = goals.find_map(|goal| Some((goal, failed_file(goal)?)))?;
         let name = if file == TargetFile::Other { OTHER_FILE } else { &target.name };
         // The user's own code is held to what clients saw.
@@ -174,4 +200,9 @@ impl ScheduleRun {
             && !session.consistency_promise(name).is_linearizable;
         Some(ReachedGoal { goal, probe: failed_probe, is_allowed, file })
     }
+}
+
+/// An instance that refuses a call because of its load is still up.
+fn is_outage(outcome: &Outcome) -> bool {
+    matches!(outcome, Outcome::Refused(_) | Outcome::Unknown) && *outcome != Outcome::Refused(Refusal::Overloaded)
 }

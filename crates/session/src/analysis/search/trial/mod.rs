@@ -2,6 +2,7 @@
 
 mod ending;
 mod requests;
+mod services;
 pub(super) mod steps;
 mod waiting;
 
@@ -33,7 +34,7 @@ pub(super) struct ReachedGoal {
     pub goal: SearchGoal,
     /// The last request, which failed if the goal is an outage.
     pub probe: Option<OperationId>,
-    /// Whether it is an anomaly that the policy allows.
+    /// Whether the design allows it, as it does an overload and some anomalies.
     pub is_allowed: bool,
     file: TargetFile,
 }
@@ -82,6 +83,8 @@ pub(super) struct ScheduleRun {
     /// The server whose answer reached a client last.
     responder: Option<ServerId>,
     spacing: Option<FaultSpacing>,
+    /// The run as it would continue without the final repairs, if its service is then overloaded.
+    overloaded: Option<Box<Session>>,
 }
 
 impl ScheduleRun {
@@ -106,6 +109,7 @@ impl ScheduleRun {
             is_idle: false,
             responder: None,
             spacing: origin.apart.map(|gap| FaultSpacing { gap, next_allowed: Time::ZERO }),
+            overloaded: None,
         }
     }
 

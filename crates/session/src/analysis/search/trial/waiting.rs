@@ -56,7 +56,11 @@ impl ScheduleRun {
         let responder = &mut self.responder;
         let last_request = self.requests.last().map(|request| request.operation);
         let asked = self.requests.last().and_then(Request::pinned_server);
+        let requests = &self.requests;
         let is_awaited = |kind: &EventKind| {
+            if origin.has_traffic && is_of_traffic(kind, requests, target) {
+                return false;
+            }
             match *kind {
                 EventKind::ServerRemoved { server } => roles.members.retain(|member| *member != server),
                 EventKind::MessageReceived { from: NodeId::Server(server), to: NodeId::Client(_), .. } => {
@@ -92,5 +96,15 @@ impl ScheduleRun {
             self.is_idle |= wait == ScheduledWait::Step && !self.was_on_time;
             self.waiting = None;
         }
+    }
+}
+
+/// Whether an event is the answer to some visitor, and not to one of the schedule's requests.
+fn is_of_traffic(kind: &EventKind, requests: &[Request], target: &Target) -> bool {
+    match kind {
+        EventKind::MessageReceived { to: NodeId::Client(_), cargo, .. } => {
+            cargo.group.is_some_and(|group| group != target.group)
+        }
+        _ => ended(kind).is_some_and(|(operation, _)| requests.iter().all(|own| own.operation != operation)),
     }
 }

@@ -11,7 +11,7 @@ pub(in crate::analysis) mod loss;
 pub(super) mod outage;
 pub(super) mod probe;
 pub(super) mod probed;
-pub(super) mod service;
+pub(in crate::analysis) mod service;
 
 use replicarium_engine::check::Statement;
 use replicarium_engine::world::World;

@@ -1,20 +1,28 @@
-//! A service that is down or overloaded, and a call that was slow.
+//! A service that is down or overloaded, and a call that failed, returned stale data or was slow.
 
 use replicarium_engine::check::{Oracle as _, Statement};
 use replicarium_engine::say;
 use replicarium_engine::sim::{FileId, NodeId, OperationId, Span};
 use replicarium_engine::world::ledger::{ServiceTrouble, ServiceVerdict};
-use replicarium_engine::world::{Event, EventKind, OperationKind};
+use replicarium_engine::world::{Event, EventKind, OperationKind, ServiceDescription};
 use replicarium_scenario::shown_span;
 
-use super::Kind;
-use super::ending::{Ending, ended, slow_after};
+use super::ending::{Ending, ended, slow_after, trouble_of};
 use super::failure::stops;
+use super::{Kind, Sought};
 use crate::analysis::Trouble;
 use crate::analysis::why::attribution::Attribution;
 use crate::analysis::why::builder::Steps;
 use crate::session::events::leads;
 use crate::session::{Session, Subject};
+
+pub(in crate::analysis) const SOUGHT: Sought = Sought {
+    name: "overload",
+    noun: "service overload",
+    trouble: Trouble::Overloaded,
+    outcome: "{file} is overloaded",
+    expectation: None,
+};
 
 /// A service that is down or overloaded now.
 #[derive(Clone, Debug)]
@@ -76,6 +84,30 @@ impl Kind for Unserved {
 pub(crate) fn failed_calls(session: &Session, service: FileId) -> impl DoubleEndedIterator<Item = Event> {
     let failures = session.events().about(Subject::Failure);
     failures.filter(move |event| ended(&event.kind).is_some_and(|(_, file)| file == service))
+}
+
+/// The reads of a service's instances that returned stale or corrupt data.
+pub(crate) fn bad_reads<'a>(
+    session: &'a Session,
+    service: &'a ServiceDescription,
+) -> impl DoubleEndedIterator<Item = OperationId> + 'a {
+    let of_file = service.reads.into_iter().flat_map(|file| session.events().about(Subject::File(file)));
+    of_file.filter_map(|event| match event.kind {
+        EventKind::OperationFound { operation, client: NodeId::Server(_), .. } => {
+            let is_bad = trouble_of(session, &event.kind).is_some() && is_read_for(session, operation, service.id);
+            is_bad.then_some(operation)
+        }
+        _ => None,
+    })
+}
+
+/// A read begins with the arrival of its call, whose message names the service's group.
+fn is_read_for(session: &Session, read: OperationId, service: FileId) -> bool {
+    let events = session.events();
+    let arrival = events.about(Subject::Operation(read)).next().and_then(|started| events.find(started.cause?));
+    arrival.is_some_and(|arrival| {
+        matches!(arrival.kind, EventKind::MessageReceived { cargo, .. } if cargo.group == session.world.group_of(service))
+    })
 }
 
 /// The call that took longest, if it was slow.
