@@ -4,12 +4,14 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::check::Oracle as _;
+use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::ledger::Verdict;
 
 use crate::action::{Action, OnServer};
 use crate::model::FileModel;
 use crate::state::{Disk, Links, Process, ServerState};
 use crate::story::Story;
+use crate::{rules, website};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exemption {
@@ -24,6 +26,8 @@ pub enum Exemption {
     WriteInTransit,
     LateRestore,
     RewriteAfterLoss,
+    ReleasedCopy,
+    LastInstance,
 }
 
 thread_local! {
@@ -54,6 +58,12 @@ pub fn repaired(story: &Story, servers: &[ServerState]) -> Story {
         actions.extend(others.map(|id| Action::Server(OnServer::CutOff, *id)));
     }
     with_accepted(story, actions).settled()
+}
+
+/// Like [`repaired`], and these servers run again.
+fn restarted(story: &Story, servers: &[ServerState]) -> Story {
+    let start = |server: &ServerState| [OnServer::Restart, OnServer::Resume].map(|one| Action::Server(one, server.id));
+    repaired(&with_accepted(story, servers.iter().flat_map(start)), servers)
 }
 
 fn with_accepted(story: &Story, actions: impl IntoIterator<Item = Action>) -> Story {
@@ -89,8 +99,7 @@ fn holders_cause_stale_read(story: &Story, file: &FileModel) -> bool {
     if holders.is_empty() {
         return false;
     }
-    let start = |server: &ServerState| [OnServer::Restart, OnServer::Resume].map(|one| Action::Server(one, server.id));
-    let story = repaired(&with_accepted(story, holders.iter().flat_map(start)), &holders);
+    let story = restarted(story, &holders);
     let file = story.file(file.name);
     story.world.ledger_reason(file.id).0 != Verdict::Unavailable
         && story.read(file).is_ok_and(|copy| file.is_fresh(&story.world, copy.as_ref()))
@@ -108,6 +117,30 @@ fn has_lost_overlap(story: &Story, file: &FileModel) -> bool {
         && description.quorums().is_some_and(|quorums| lacking >= quorums.read)
         && story.actions.iter().any(replaces_replica)
         && story.world.ledger_reason(file.id).0 == Verdict::Unavailable
+}
+
+/// Whether these leaving servers stay only because no other instance of their service is usable.
+pub fn have_last_instances(story: &Story, leaving: &[ServerId]) -> bool {
+    let is_needed = |server: &ServerId| has_last_listed_instance(story, *server);
+    Exemption::LastInstance.applies_if(leaving.iter().all(is_needed) || wait_for_website(story, leaving))
+}
+
+fn has_last_listed_instance(story: &Story, id: ServerId) -> bool {
+    story.files.iter().filter(|file| file.is_service()).any(|service| {
+        let mut instances = ServerState::all(story, service);
+        instances.retain(|server| server.condition.is_assigned);
+        instances.iter().any(|server| server.id == id) && !instances.iter().any(|one| one.condition.can_take_copy())
+    })
+}
+
+/// Whether the website runs only on leaving servers, and these go once its own servers are back.
+fn wait_for_website(story: &Story, leaving: &[ServerId]) -> bool {
+    let Some(website) = website::describe(story) else { return false };
+    let mut hosts = ServerState::all(story, &story.files[0]);
+    hosts.retain(|server| website.servers.contains(&server.id));
+    website.active.iter().any(|server| leaving.contains(server))
+        && !hosts.iter().any(|server| server.condition.is_usable())
+        && rules::leaving_servers(&restarted(story, &hosts)).is_empty()
 }
 
 /// Whether a faulty member holds a file up, and would have lost its role without the last change.

@@ -7,6 +7,7 @@ use replicarium_engine::replication::{Consistency, Copy, Version, WriteOrder};
 use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, ServerId, Time};
 use replicarium_engine::world::{CopyCount, EventKind, OperationKind, Placement, World};
 
+use crate::exemptions::Exemption;
 use crate::start::Subject;
 
 /// The number of the write whose content the file has, or none if it doesn't exist.
@@ -46,6 +47,8 @@ pub struct FileModel {
     pub changes: Vec<Change>,
     /// The changes whose loss an action explains.
     pub excused: BTreeSet<OperationId>,
+    /// Those of them that only an exemption explains.
+    exempted: BTreeMap<OperationId, Exemption>,
     /// The values that the newest snapshot may have.
     pub backed_up: BTreeSet<Value>,
     /// Whether the copies were spread over the zones when the cluster last settled, and nothing has limited its choice.
@@ -72,6 +75,7 @@ impl FileModel {
             named: None,
             changes: Vec::new(),
             excused: BTreeSet::new(),
+            exempted: BTreeMap::new(),
             backed_up: BTreeSet::new(),
             had_free_choice: true,
             since_backup: BTreeSet::new(),
@@ -172,6 +176,12 @@ impl FileModel {
         self.excused.contains(&lost) || (is_taken_along && !self.unexplained.contains(&lost))
     }
 
+    /// Like [`Self::explains`], and counts the exemption if one is needed.
+    pub fn accounts_for(&self, lost: OperationId) -> bool {
+        let is_explained = self.explains(lost);
+        self.exempted.get(&lost).map_or(is_explained, |exemption| exemption.applies_if(is_explained))
+    }
+
     pub fn is_current(&self, copy: &Copy) -> bool {
         self.changes.iter().any(|change| change.operation == copy.write.operation)
     }
@@ -253,7 +263,7 @@ impl FileModel {
             // A restore's write that is ordered this late also replaces what was acknowledged after it was sent.
             if self.open_restores.contains(&operation) {
                 let acknowledged = self.changes.iter().filter(|change| change.acknowledged_as.is_some());
-                self.excused.extend(acknowledged.map(|change| change.operation));
+                self.exempt(acknowledged.map(|change| change.operation).collect(), Exemption::LateRestore);
             }
         }
     }
@@ -296,7 +306,15 @@ impl FileModel {
             !holders.is_empty() && holders.is_subset(&self.released)
         };
         let given_up: Vec<OperationId> = self.changes.iter().filter(is_given_up).map(|one| one.operation).collect();
-        self.excused.extend(given_up);
+        self.exempt(given_up, Exemption::ReleasedCopy);
+    }
+
+    fn exempt(&mut self, changes: Vec<OperationId>, exemption: Exemption) {
+        for change in changes {
+            if self.excused.insert(change) {
+                self.exempted.insert(change, exemption);
+            }
+        }
     }
 
     /// A restore explains the loss of the changes since its snapshot.

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::sim::OperationId;
+use replicarium_engine::replication::Copy;
+use replicarium_engine::sim::{OperationId, ServerId};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Advice, Blocker, Intervention};
 
@@ -90,23 +91,25 @@ pub fn check_value(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
     require(story.checker.violations().is_empty(), Violation::BrokenInvariant)?;
     require(!story.has_wrong_restore, Violation::WrongRestore)?;
     let lost = lost_writes(story, file);
-    require(lost.iter().all(|lost| file.explains(*lost)), Violation::UnexplainedLoss)?;
+    require(lost.iter().all(|lost| file.accounts_for(*lost)), Violation::UnexplainedLoss)?;
     let verdict = story.world.ledger_reason(file.id).0;
     let Ok(copy) = &probe.read else { return require(verdict != Verdict::Safe, Violation::SafeIsUnreadable) };
-    require(copy.as_ref().is_none_or(|copy| file.was_written(copy)), Violation::WrongValue)?;
+    check_read(story, file, copy.as_ref())?;
     require(
         verdict != Verdict::Unavailable
             || exemptions::may_miss_writes(story, file)
             || exemptions::has_endless_elections(story, file),
         Violation::FalseOutage,
-    )?;
-    if let Some(last) = file.acknowledged().filter(|last| lost.contains(&last.operation)) {
-        return require(copy.as_ref().is_none_or(|copy| copy.write.operation != last.operation), Violation::FalseLoss);
-    }
-    require(
-        file.is_fresh(&story.world, copy.as_ref()) || exemptions::may_miss_writes(story, file),
-        Violation::WrongValue,
     )
+}
+
+/// Whether a read may return this. Only the loss of the last acknowledged change, or an exemption, allows an older one.
+pub fn check_read(story: &Story, file: &FileModel, copy: Option<&Copy>) -> Checked {
+    require(copy.is_none_or(|copy| file.was_written(copy)), Violation::WrongValue)?;
+    if let Some(last) = file.acknowledged().filter(|last| lost_writes(story, file).contains(&last.operation)) {
+        return require(copy.is_none_or(|copy| copy.write.operation != last.operation), Violation::FalseLoss);
+    }
+    require(file.is_fresh(&story.world, copy) || exemptions::may_miss_writes(story, file), Violation::WrongValue)
 }
 
 /// Follows the product's advice for a file until there is none. Returns whether there was any.
@@ -129,7 +132,7 @@ pub fn follow_advice(story: &mut Story, name: &str) -> Checked<bool> {
     Ok(!followed.is_empty())
 }
 
-fn follow_step(story: &mut Story, advice: &Advice) -> Checked {
+pub fn follow_step(story: &mut Story, advice: &Advice) -> Checked {
     if story.start.is_traced {
         println!("advice: {advice}");
     }
@@ -174,24 +177,22 @@ fn check_recovery(before: &Story, file: &FileModel, probe: &Probe) -> Checked {
     require(probe.is_available, Violation::NoRecovery)?;
     check_value(&story, story.file(name), &probe)?;
     check_backup(&story, story.file(name))?;
-    // Another file's advice may be what a leaving server waits for.
-    if has_leaving_server(&story) {
+    // The advice for another file, or for the website, may be what a leaving server waits for.
+    if !leaving_servers(&story).is_empty() {
         for other in before.files.iter().chain(&before.files).filter(|other| !other.is_service()) {
             follow_advice(&mut story, other.name)?;
         }
     }
-    require(!has_leaving_server(&story) && is_complete(&story), Violation::WaitsWithoutAdvice)
+    if !leaving_servers(&story).is_empty() {
+        crate::website::follow_advice(&mut story)?;
+    }
+    let leaving = leaving_servers(&story);
+    let have_left = leaving.is_empty() || exemptions::have_last_instances(&story, &leaving);
+    require(have_left && is_complete(&story), Violation::WaitsWithoutAdvice)
 }
 
-/// A server rightly stays while no other instance of its service is usable.
-fn has_leaving_server(story: &Story) -> bool {
-    let services = story.files.iter().filter(|file| file.is_service());
-    let mut needed: Vec<ServerState> = services.flat_map(|service| ServerState::all(story, service)).collect();
-    needed.retain(|server| server.condition.is_assigned);
-    if needed.iter().any(|server| server.condition.can_take_copy()) {
-        needed.clear();
-    }
-    story.world.servers().any(|id| !story.world.is_staying(id) && needed.iter().all(|server| server.id != id))
+pub fn leaving_servers(story: &Story) -> Vec<ServerId> {
+    story.world.servers().filter(|id| !story.world.is_staying(*id)).collect()
 }
 
 /// A file that works is backed up whatever has become of the others, and so is a lost one after its next write.

@@ -22,8 +22,8 @@ const BACKUP: &str = "vault";
 
 /// Longer than the wait for a killed server.
 const IDLE_TIME: Span = Span::from_millis(600);
-/// Longer than the pause between two hand-overs, than a chain's wait for one of several new servers, and than the
-/// interval of anti-entropy.
+/// Longer than the pause between two hand-overs, than a chain's wait for one of several new servers, than the interval
+/// of anti-entropy, and than the wait for a killed instance.
 const IDLE_TIME_OF_MOVES: Span = Span::from_millis(1_100);
 /// A cluster that never rests gets time for a failover, the wait for a killed server, a repair and a hand-over.
 const SETTLING_ROUNDS: u64 = 4;
@@ -47,6 +47,7 @@ pub struct Story {
     pub checker: Checker,
     pub files: Vec<FileModel>,
     pub cut_off: BTreeSet<ServerId>,
+    pub killed: BTreeSet<ServerId>,
     /// Whether a restore has written a value that its snapshot can't have had.
     pub has_wrong_restore: bool,
     /// The servers when the cluster last settled, as the first file saw them.
@@ -90,6 +91,7 @@ impl Story {
             checker: Checker::default(),
             files: Vec::new(),
             cut_off: BTreeSet::new(),
+            killed: BTreeSet::new(),
             has_wrong_restore: false,
             settled_servers: Vec::new(),
             active_at: Time::ZERO,
@@ -152,8 +154,11 @@ impl Story {
                 _ => {}
             }
         }
-        if command == Command::HealAll {
-            self.cut_off.clear();
+        match command {
+            Command::HealAll => self.cut_off.clear(),
+            Command::Kill { server } => self.killed.extend([server]),
+            Command::Restart { server } => self.killed.retain(|other| *other != server),
+            _ => {}
         }
         self.writes += u8::from(matches!(command, Command::Write { .. }));
         let is_accepted = self.world.apply(command).is_ok();
@@ -234,10 +239,11 @@ impl Story {
             })
         };
         let has_queue = |group| world.membership(group).is_some_and(|members| members.joining.len() > 1);
-        if world
-            .groups()
-            .into_iter()
-            .any(|group| must_hand_over(group) || has_queue(group) || world.description(group).waits_for_quorums())
+        if crate::website::has_killed_instance(self)
+            || world
+                .groups()
+                .into_iter()
+                .any(|group| must_hand_over(group) || has_queue(group) || world.description(group).waits_for_quorums())
         {
             IDLE_TIME_OF_MOVES
         } else {

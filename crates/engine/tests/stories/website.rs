@@ -1,19 +1,16 @@
 //! A service that the cluster places, and that reads a story's first file.
 
 use replicarium_engine::client::Outcome;
-use replicarium_engine::sim::{ServerId, Span};
-use replicarium_engine::world::{Command, ServiceDescription, ServiceOption};
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::{Blocker, Command, ServiceDescription, ServiceOption};
 
 use crate::action::OnWebsite;
-use crate::exemptions;
 use crate::model::FileModel;
-use crate::rules::{Checked, Violation, lost_writes, require};
+use crate::rules::{Checked, Violation, check_read, follow_step, require};
 use crate::state::{Process, ServerState};
 use crate::story::{Probe, Story, request};
 
 const NAME: &str = "web";
-/// Longer than the detection of a kill and the repair delay together.
-const REPLACEMENT: Span = Span::from_millis(2_000);
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Instance {
@@ -54,11 +51,26 @@ pub fn command(story: &Story, action: OnWebsite) -> Option<Command> {
     })
 }
 
+/// Whether the cluster may still be waiting to replace a killed instance.
+pub fn has_killed_instance(story: &Story) -> bool {
+    describe(story).is_some_and(|website| website.servers.iter().any(|server| story.killed.contains(server)))
+}
+
+/// Follows the product's advice for as long as the website has no instance that takes calls.
+pub fn follow_advice(story: &mut Story) -> Checked {
+    let Some(website) = describe(story) else { return Ok(()) };
+    let mut followed = Vec::new();
+    while let Some(advice) = story.world.advice(website.id).filter(|advice| advice.blocker == Blocker::NoInstance) {
+        require(!followed.contains(&advice.command()), Violation::AdviceInVain)?;
+        followed.push(advice.command());
+        follow_step(story, &advice)?;
+    }
+    Ok(())
+}
+
 pub fn check(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
-    let mut later = story.clone();
-    later.run_until(story.world.now() + REPLACEMENT);
-    let Some(website) = describe(&later) else { return Ok(()) };
-    let servers = ServerState::all(&later, file);
+    let Some(website) = describe(story) else { return Ok(()) };
+    let servers = ServerState::all(story, file);
     let has_instance = |server: &&ServerState| website.servers.contains(&server.id);
     let is_waiting = servers.iter().filter(has_instance).any(|server| server.condition.process == Process::Killed)
         || Some(website.servers.len()) < website.wanted.map(usize::from);
@@ -71,15 +83,14 @@ pub fn check(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
     let has_contents = matches!(&probe.read, Ok(Some(copy)) if copy.content.is_some());
     let must_answer =
         is_plain && has_contents && servers.iter().filter(has_instance).any(|server| server.condition.is_usable());
+    let mut world = story.world.clone();
     for _ in 0..website.active.len().max(1) {
-        let (call, outcome) = request(&mut later.world, Command::Call { service: NAME.to_owned() });
+        let (call, outcome) = request(&mut world, Command::Call { service: NAME.to_owned() });
         require(outcome == Outcome::Served || !must_answer, Violation::ServiceIsDown)?;
-        let copy = later.world.call_view(call).and_then(|call| call.copy);
+        let copy = world.call_view(call).and_then(|call| call.copy);
         require(copy.is_some() == (outcome == Outcome::Served), Violation::CallIsNoRead)?;
         let Some(copy) = copy else { continue };
-        let is_fresh = file.is_fresh(&story.world, Some(&copy));
-        let is_readable = is_fresh || !lost_writes(story, file).is_empty() || exemptions::may_miss_writes(story, file);
-        require(file.was_written(&copy) && is_readable, Violation::CallIsNoRead)?;
+        require(check_read(story, file, Some(&copy)).is_ok(), Violation::CallIsNoRead)?;
     }
     Ok(())
 }

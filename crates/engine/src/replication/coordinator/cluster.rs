@@ -124,6 +124,8 @@ impl<'a> Cluster<'a> {
         let wanted: BTreeSet<ServerId> = self.wanted(group).into_iter().collect();
         if !usable.is_disjoint(&wanted) {
             usable.retain(|server| wanted.contains(server));
+        } else if !self.keeps_files(group) {
+            usable.retain(|server| !self.is_draining(*server));
         }
         usable
     }

@@ -196,6 +196,9 @@ impl Controller {
             out.note(None, CoordinatorNote::HeardAgain(server));
             self.manager.on_heard_again(server);
         }
+        if request.is_up_to_date {
+            self.manager.on_up_to_date(server);
+        }
         if before != incarnation {
             let new_disk = before.disk != incarnation.disk && !broken(Mutation::ForgetLostDisk);
             self.manage(configuration, now, |manager, cluster| manager.on_restart(cluster, server, new_disk, out));

@@ -94,7 +94,7 @@ impl Assessor<'_> {
         }
     }
 
-    /// A file without a leader that would be lost if a server left with its disk.
+    /// A file without a leader that would lose a write if a server left with its disk.
     pub fn file_that_needs(&self, server: ServerId) -> Option<FileId> {
         self.history.files().find(|file| {
             let Some(group) =
@@ -104,7 +104,10 @@ impl Assessor<'_> {
             };
             let is_intact =
                 |without| self.evidence_on_disks(*file, group, true, without).assess(Roles::PRIMARY).0.is_intact();
-            is_intact(None) && !is_intact(Some(server))
+            if is_intact(None) {
+                return !is_intact(Some(server));
+            }
+            self.has_siblings(*file) && self.needs_disk(*file, group, server)
         })
     }
 }

@@ -55,7 +55,7 @@ impl Assessor<'_> {
         })
     }
 
-    /// Whether some file is intact only because of this server's disk.
+    /// Whether some file, or one of its concurrent writes, is intact only because of this server's disk.
     pub fn has_last_copy(&self, server: ServerId) -> bool {
         let cluster = self.cluster;
         self.history.files().any(|file| {
@@ -67,8 +67,13 @@ impl Assessor<'_> {
                 .catalogue
                 .group(file)
                 .is_some_and(|group| self.needs_disk(file, group, server) && (exists || is_stale_elsewhere(group)))
-                && !self.is_data_lost(file)
+                && (self.has_siblings(file) || !self.is_data_lost(file))
         })
+    }
+
+    /// Whether a file has concurrent writes. The loss of one is no reason to give up the others.
+    pub(super) fn has_siblings(&self, file: FileId) -> bool {
+        self.history.frontier(file).len() > 1
     }
 
     pub fn needs_disk(&self, file: FileId, group: GroupId, server: ServerId) -> bool {

@@ -13,6 +13,7 @@ use crate::replication::{CopyCount, GroupPlacement, Ring};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::command::error::CommandError;
 use crate::world::command::{FirstCopies, Placement};
+use crate::world::state::server::Server;
 
 /// An adjustable file, and where it should be.
 #[derive(Clone, PartialEq, Eq)]
@@ -165,6 +166,15 @@ impl Planner<'_> {
         let server = self.membership.named_servers.get(&file)?.id;
         let Assignment { group, servers, .. } = self.assignment(file)?;
         (!servers.contains(&server) && self.cluster.group_status(group)?.members.contains(&server)).then_some(server)
+    }
+
+    /// Whether a file waits for a killed server, although the server that was to give up its copy is now free.
+    pub fn has_free_donor(&self, group: GroupId) -> bool {
+        let Some(file) = self.cluster.catalogue.adjustable_file(group) else { return false };
+        let Some(named) = self.membership.named_servers.get(&file) else { return false };
+        let assigned = self.cluster.catalogue.assigned(group).unwrap_or_default();
+        let is_given_up = |server: &ServerId| self.cluster.servers.get(*server).is_some_and(Server::is_given_up);
+        !assigned.contains(&named.id) && assigned.iter().any(is_given_up) && self.donor(file).is_none()
     }
 
     pub(super) fn choice<'a>(&self, wanted: &Assignment, candidates: &'a [Candidate]) -> Choice<'a> {

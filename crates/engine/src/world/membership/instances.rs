@@ -1,6 +1,10 @@
 //! Which servers should run a service.
 //!
 //! Instances are placed like copies. They have no data, so a disk's faults don't count, and any server can start one.
+//!
+//! - A service has at least one instance and at most the wanted number, each on a server of its own that stays.
+//! - It has fewer than the wanted number only if no server is free.
+//! - An instance on a running server that stays is moved or stopped only by a command for its service.
 
 use std::collections::BTreeSet;
 
@@ -8,6 +12,21 @@ use super::Planner;
 use super::choice::{Candidate, Choice, Condition, Standing, Wish};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::command::error::CommandError;
+
+/// Checks the servers that were chosen from `hosts`. A command may have `named` one to give up its instance.
+fn assert_placement(hosts: &[Candidate], wanted: u8, servers: &[ServerId], named: Option<ServerId>) {
+    let is_chosen = |host: &&Candidate| servers.contains(&host.id);
+    let is_free = |host: &Candidate| host.is_running() && !is_chosen(&host) && Some(host.id) != named;
+    debug_assert!(
+        (1..=usize::from(wanted)).contains(&servers.len()),
+        "a service has an instance, and no more than wanted"
+    );
+    debug_assert_eq!(hosts.iter().filter(is_chosen).count(), servers.len(), "each has a staying server of its own");
+    debug_assert!(
+        servers.len() == usize::from(wanted) || !hosts.iter().any(is_free),
+        "a free server fills an open place"
+    );
+}
 
 impl Planner<'_> {
     /// The servers of a new service, of which the first is its primary.
@@ -21,7 +40,10 @@ impl Planner<'_> {
         for host in hosts.iter_mut().filter(|host| named.contains(&host.id)) {
             host.standing = Standing::InSync;
         }
-        Ok(choice(&hosts, count, None).servers(named))
+        let servers = choice(&hosts, count, None).servers(named);
+        assert_placement(&hosts, count, &servers, None);
+        debug_assert!(servers.starts_with(named), "the named servers get the first instances");
+        Ok(servers)
     }
 
     pub fn change_of_instances(
@@ -47,25 +69,36 @@ impl Planner<'_> {
                 }
             }
         }
-        let servers = choice(&self.hosts(Some(group)), count, named.map(Wish::Named)).servers(&servers);
+        let hosts = self.hosts(Some(group));
+        let servers = choice(&hosts, count, named.map(Wish::Named)).servers(&servers);
         let is_complete =
             servers.len() == usize::from(count) && servers.iter().any(|one| self.cluster.servers.is_up(*one));
         match named {
             Some(server) if !servers.contains(&server) && !is_complete => {
                 Err(CommandError::NoFreeServer { server, file: name.to_owned() })
             }
-            _ => Ok(servers),
+            _ => {
+                assert_placement(&hosts, count, &servers, named);
+                Ok(servers)
+            }
         }
     }
 
     /// The new servers of a service, if it has to adapt to the present ones. The server `leaving` is about to be drained.
     pub fn moved_instances(&self, service: FileId, leaving: Option<ServerId>) -> Option<Vec<ServerId>> {
-        let state = self.cluster.services.all.get(&service)?;
-        let current = self.cluster.fixed_servers(state.group)?;
-        let mut hosts = self.hosts(Some(state.group));
+        let state = self.cluster.services.all.get(&service);
+        let placement = state.and_then(|one| Some((one.group, one.wanted?, self.cluster.fixed_servers(one.group)?)));
+        debug_assert!(placement.is_some(), "a service that the cluster places has servers and a wanted number");
+        let (group, wanted, current) = placement?;
+        let mut hosts = self.hosts(Some(group));
         hosts.retain(|host| Some(host.id) != leaving);
-        let servers = choice(&hosts, state.wanted?, None).servers(current);
-        (servers != current && !servers.is_empty()).then_some(servers)
+        let servers = choice(&hosts, wanted, None).servers(current);
+        assert_placement(&hosts, wanted, &servers, None);
+        debug_assert!(
+            hosts.iter().all(|host| !host.is_running() || !current.contains(&host.id) || servers.contains(&host.id)),
+            "a running instance keeps its server"
+        );
+        (servers != current).then_some(servers)
     }
 
     fn check_instance_count(&self, count: u8) -> Result<(), CommandError> {

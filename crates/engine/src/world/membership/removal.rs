@@ -2,7 +2,7 @@
 
 use super::Planner;
 use crate::event::MAIN_GROUP;
-use crate::replication::{FilesRef, GroupPlacement, GroupStatus, Instance};
+use crate::replication::{Change, FilesRef, GroupPlacement, GroupSpec, GroupStatus, Instance};
 use crate::sim::{FileId, GroupId, ServerId, Time};
 use crate::world::command::Placement;
 use crate::world::command::error::CommandError;
@@ -49,8 +49,12 @@ impl Planner<'_> {
 
     fn drained_and_free(&self) -> Option<ServerId> {
         let cluster = self.cluster;
+        // A killed instance hands nothing over, so it doesn't wait for its service's failover.
+        let is_awaited =
+            |id, group| !cluster.is_killed(id) || cluster.catalogue.spec(group).is_some_and(GroupSpec::keeps_files);
         let is_member = |id| {
-            cluster.groups().into_iter().any(|group| cluster.membership(group).is_some_and(|members| members.has(id)))
+            let has = |group| cluster.membership(group).is_some_and(|members| members.has(id));
+            cluster.groups().into_iter().any(|group| has(group) && is_awaited(id, group))
         };
         let is_free = |id: &ServerId| !is_member(*id) && !self.must_stay(*id);
         self.membership.drained.iter().copied().find(is_free)
@@ -167,6 +171,13 @@ impl Planner<'_> {
                 && operations.any(|(_, one)| one.file == file && one.ended.is_none() && one.content.is_some()))
     }
 
+    /// Whether a server must not store a change of a file that can't move. That file must not get a second copy that
+    /// nobody reads, or a copy on a server that could then never leave.
+    pub fn refuses_change(&self, server: ServerId, group: GroupId, change: &Change) -> bool {
+        let Some(servers) = self.cluster.fixed_servers(group) else { return false };
+        !servers.contains(&server) || (*change != Change::Delete && !self.is_staying(server))
+    }
+
     /// Whether another running server would get the group's files before this one leaves.
     fn can_move(&self, server: ServerId, group: GroupId) -> bool {
         let placement = self.cluster.catalogue.spec(group).map(|spec| &spec.placement);
@@ -211,7 +222,7 @@ impl Planner<'_> {
         if let Some((_, entry)) = only_here {
             return Err(CommandError::OnlyCopy { server, file: entry.name.to_string() });
         }
-        let others = cluster.servers.count() - self.membership.leaving.len() - 1;
+        let others = self.staying_servers().count() - 1;
         cluster.check_spread_under(&cluster.settings.policy, others)?;
         if let Some(file) = self.assessor.file_that_needs(server) {
             let is_only_member = cluster.catalogue.members(self.assessor.group_of(file)) == [server];

@@ -97,6 +97,9 @@ impl World {
             }
             CoordinatorNote::InSync(servers) => {
                 self.emit(EventKind::InSyncChanged { group, servers });
+                if self.planner().has_free_donor(group) {
+                    self.reassign_copies(None);
+                }
             }
             CoordinatorNote::GivenUp(server) => {
                 self.emit(EventKind::GivenUp { server });

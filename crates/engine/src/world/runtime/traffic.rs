@@ -235,14 +235,14 @@ impl World {
             let name = self.cluster.catalogue.name_shared(*file);
             self.with_instance(id, group, Input::FileName(*file, &name));
         }
+        if let Packet::Client(message) = &packet
+            && let Some((operation, sending, Request::Change { change, .. })) = message.request()
+            && self.planner().refuses_change(id, group, change)
+        {
+            let answer = ClientMessage::Answer { operation, sending: Some(sending), answer: Answer::NotPrimary };
+            return self.send(id.into(), from, Some(group), answer.into());
+        }
         match (packet, from) {
-            // A file with one copy must not get a second one that nobody reads.
-            (Packet::Client(ClientMessage::Request { operation, sending, request: Request::Change { .. } }), _)
-                if self.cluster.fixed_servers(group).is_some_and(|servers| !servers.contains(&id)) =>
-            {
-                let answer = ClientMessage::Answer { operation, sending: Some(sending), answer: Answer::NotPrimary };
-                self.send(id.into(), from, Some(group), answer.into());
-            }
             (Packet::Client(ClientMessage::Request { operation, sending, request }), _) => {
                 let effects = self.effects_of(id, group, Input::Client { from, operation, request });
                 self.apply_effects(id, group, effects, Some((operation, sending)));

@@ -50,9 +50,19 @@ impl Checker {
 
     /// Checks the events of one step or command. Call it right after that step or command.
     pub fn observe(&mut self, world: &impl Oracle, events: &[Event]) {
-        for event in events {
+        // The world already lacks every disk that this step has lost, so a check must count them all.
+        let last_loss = events.iter().rposition(|event| lost_disk(event).is_some());
+        let mut damaged = BTreeSet::new();
+        for (place, event) in events.iter().enumerate() {
             self.observe_log(world, event);
             self.observe_one(world, event);
+            if let Some(server) = lost_disk(event) {
+                damaged.extend(self.groups_of(server));
+                self.on_disk_lost(world, event, server);
+            }
+            if last_loss == Some(place) {
+                damaged.iter().for_each(|group| self.check_kept_of(world, event, *group));
+            }
         }
     }
 
@@ -296,9 +306,6 @@ impl Checker {
                     self.check_kept_of(world, event, group);
                 }
             }
-            EventKind::ServerKilled { server }
-            | EventKind::DiskWiped { server }
-            | EventKind::ServerRemoved { server } => self.on_disk_lost(world, event, *server),
             EventKind::PolicyChanged { changes } => self.on_policy_changed(world, event, changes),
             // A timer that expires early breaks a lease just as a fast clock does.
             EventKind::ClockSkewed { .. } | EventKind::TimeoutForced { .. } => {
@@ -459,7 +466,6 @@ impl Checker {
             state.logs.remove(&server);
             state.durability.on_disk_lost(event.id, server);
             state.on_disk_lost();
-            self.check_kept_of(world, event, group);
         }
     }
 
@@ -486,6 +492,15 @@ impl Checker {
             let sentence = format!("the write of {name} {version} was acknowledged, but is no longer on any disk");
             self.report(world, group, Invariant::AcknowledgedIsKept, event, sentence);
         }
+    }
+}
+
+fn lost_disk(event: &Event) -> Option<ServerId> {
+    match event.kind {
+        EventKind::ServerKilled { server } | EventKind::DiskWiped { server } | EventKind::ServerRemoved { server } => {
+            Some(server)
+        }
+        _ => None,
     }
 }
 

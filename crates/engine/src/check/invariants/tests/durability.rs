@@ -51,6 +51,16 @@ impl FakeWorld {
 }
 
 #[test]
+fn all_disks_that_one_step_loses_count_against_the_guarantee() {
+    for (holders, expected) in [(&[S1, S2][..], NOTHING), (&[S1, S2, S3], LOST)] {
+        let mut world = acknowledged(Acks::Count(holders.len() - 1), holders);
+        world.disks.clear();
+        world.emit_in_one_step(None, [S1, S2].map(|server| EventKind::ServerRemoved { server }).to_vec());
+        world.assert_found(expected);
+    }
+}
+
+#[test]
 fn every_event_that_can_reveal_a_loss_triggers_the_check() {
     let events = [
         restarted(S1),

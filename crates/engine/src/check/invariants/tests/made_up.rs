@@ -191,11 +191,15 @@ impl FakeWorld {
     }
 
     fn emit_caused_by(&mut self, cause: Option<EventId>, kind: EventKind) {
-        let id = EventId(self.next_event);
-        self.next_event += 1;
-        let event = Event { id, at: Time::from_micros(id.0), cause, kind };
+        self.emit_in_one_step(cause, vec![kind]);
+    }
+
+    pub fn emit_in_one_step(&mut self, cause: Option<EventId>, kinds: Vec<EventKind>) {
+        let event = |(id, kind)| Event { id: EventId(id), at: Time::from_micros(id), cause, kind };
+        let events: Vec<Event> = (self.next_event..).zip(kinds).map(event).collect();
+        self.next_event += events.len() as u64;
         let mut checker = core::mem::take(&mut self.checker);
-        checker.observe(self, &[event]);
+        checker.observe(self, &events);
         self.checker = checker;
     }
 

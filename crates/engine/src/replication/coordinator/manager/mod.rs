@@ -40,6 +40,8 @@ struct ManagedGroup {
     hand_over_after: Time,
     /// Until when the joining servers of an adjustable file count as repairs.
     repairing_until: Time,
+    /// The servers whose surplus copies were trimmed but may not be erased yet, each with the number of its disk.
+    trimmed: BTreeMap<ServerId, u32>,
 }
 
 impl ManagedGroup {
@@ -51,6 +53,7 @@ impl ManagedGroup {
             waits_for_operator: false,
             hand_over_after: Time::ZERO,
             repairing_until: Time::ZERO,
+            trimmed: BTreeMap::new(),
         }
     }
 
@@ -84,7 +87,7 @@ impl ManagedGroup {
         let has_disk = move |(server, disk): &(&ServerId, &u32)| {
             cluster.has(**server) && cluster.incarnation(**server).disk <= **disk
         };
-        let absent = membership.absent.iter().filter(has_disk).map(|(server, _)| server);
+        let absent = membership.absent.iter().chain(&self.trimmed).filter(has_disk).map(|(server, _)| server);
         let all = membership.in_sync.is_empty().then(|| membership.joining.iter().chain(absent).copied());
         all.into_iter().flatten()
     }
@@ -99,6 +102,8 @@ pub(super) struct Manager {
     plan_due: BTreeSet<GroupId>,
     /// The draining servers that no group needs any more.
     drained: BTreeSet<ServerId>,
+    /// For each server, the groups that list it as trimmed.
+    unerased: BTreeMap<ServerId, BTreeSet<GroupId>>,
     changed: BTreeSet<GroupId>,
     last_number: u64,
 }
@@ -114,6 +119,7 @@ impl Manager {
             leases: Leases::new(cluster.servers(), cluster.now + lease.unwrap_or(Span::ZERO)),
             plan_due: decided.keys().copied().collect(),
             drained: BTreeSet::new(),
+            unerased: BTreeMap::new(),
             changed: BTreeSet::new(),
             last_number: decided.values().map(|membership| membership.number).max().unwrap_or(0),
         };
@@ -244,6 +250,8 @@ impl Manager {
                     self.publish(cluster, group);
                 } else if current.leaving.remove(&replica) {
                     current.in_sync.remove(&replica);
+                    state.trimmed.insert(replica, cluster.incarnation(replica).disk);
+                    self.unerased.entry(replica).or_default().insert(group);
                     out.note(Some(group), CoordinatorNote::Trimmed { server: replica });
                     self.publish(cluster, group);
                     self.plan_due.insert(group);
@@ -254,6 +262,15 @@ impl Manager {
             | MemberReport::CaughtUp { .. }
             | MemberReport::Lags { .. }
             | MemberReport::MayLeave { .. } => {}
+        }
+    }
+
+    /// A server's heartbeat shows that it has only the groups that it should have.
+    pub fn on_up_to_date(&mut self, server: ServerId) {
+        for group in self.unerased.remove(&server).unwrap_or_default() {
+            if let Some(state) = self.groups.get_mut(&group) {
+                state.trimmed.remove(&server);
+            }
         }
     }
 

@@ -186,9 +186,8 @@ impl Manager {
             changed = true;
         }
         if let MoveStep::HandOver(primary) = step {
-            return self.hand_over(cluster, group, primary, out);
-        }
-        if let MoveStep::Remove(unwanted) = step {
+            self.hand_over(cluster, group, primary, out);
+        } else if let MoveStep::Remove(unwanted) = step {
             let keeps_data = cluster.keeps_files(group);
             for server in unwanted {
                 if keeps_data && !broken(Mutation::TrimEarly) {
@@ -254,8 +253,21 @@ impl Manager {
     }
 }
 
+/// The surplus instances that serve in place of a leaving server, while no wanted instance of the service is heard.
+fn substitutes(cluster: Cluster<'_>, group: GroupId, membership: &Membership) -> Vec<ServerId> {
+    let members = || membership.in_sync.iter().copied();
+    if cluster.keeps_files(group) || !members().any(|server| cluster.is_draining(server)) {
+        return Vec::new();
+    }
+    let usable: Vec<ServerId> =
+        members().filter(|server| cluster.is_heard(*server) && !cluster.is_draining(*server)).collect();
+    if cluster.wanted(group).iter().any(|server| usable.contains(server)) { Vec::new() } else { usable }
+}
+
 fn next_step(cluster: Cluster<'_>, group: GroupId, membership: &Membership) -> MoveStep {
-    let wanted = &cluster.wanted(group);
+    let mut wanted = cluster.wanted(group);
+    wanted.extend(substitutes(cluster, group, membership));
+    let wanted = &wanted;
     let members: Vec<ServerId> = membership.in_sync.iter().copied().collect();
     let is_full = members.len() >= cluster.in_sync_limit(group);
     // One other instance is enough to take over a service.

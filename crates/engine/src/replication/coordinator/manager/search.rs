@@ -242,9 +242,23 @@ impl Manager {
     /// Continues all elections in progress.
     pub fn continue_elections(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
         for group in self.electing().collect::<Vec<_>>() {
-            self.ask_for_promises(cluster, group, out);
-            self.try_to_finish_election(cluster, group, out);
+            if self.awaits_silent_instance(cluster, group) {
+                self.start_election(cluster, group, Candidates::InSync, out);
+            } else {
+                self.ask_for_promises(cluster, group, out);
+                self.try_to_finish_election(cluster, group, out);
+            }
         }
+    }
+
+    /// Whether a service waits for the one instance that an operator has named, although any other would serve as well.
+    fn awaits_silent_instance(&self, cluster: Cluster<'_>, group: GroupId) -> bool {
+        let Some(election) = self.groups.get(&group).and_then(|state| state.election.as_ref()) else { return false };
+        let Candidates::Named(server) = election.candidates() else { return false };
+        !cluster.keeps_files(group)
+            && !cluster.is_manual()
+            && !cluster.is_heard(server)
+            && election.has_waited(cluster.now, cluster.configuration.timing)
     }
 
     /// Starts an election in every group that was waiting for an operator.
