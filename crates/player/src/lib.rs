@@ -38,6 +38,7 @@ mod tests;
 mod timeline;
 pub mod topics;
 mod undo;
+pub mod verdicts;
 pub mod view;
 pub mod walkthrough;
 mod website;

@@ -45,13 +45,13 @@ impl RunView {
     /// Both runs must be at their end, where they have the most servers and files.
     pub(super) fn choose_table(&mut self, comparison: &Comparison, side: Side) {
         let suits_both = Side::BOTH.into_iter().all(|side| suits_table(comparison.world(side).session()));
-        self.table = suits_both.then(|| Overview::of_exercise(comparison.world(side).session()));
+        self.table = suits_both.then(|| Overview::of_exercise(comparison.world(side).session(), &self.scene.verdicts));
     }
 
     pub(super) fn refresh(&mut self, session: &Session) {
         self.scene.refresh(session);
         if let Some(table) = &mut self.table {
-            *table = Overview::of_exercise(session);
+            *table = Overview::of_exercise(session, &self.scene.verdicts);
         }
     }
 

@@ -1,10 +1,11 @@
-//! The survival ledger: which files survive, and why.
+//! The survival ledger: which files and services survive, and why.
 
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::{Description, Failover, Layout, Roles, Successor};
 use replicarium_engine::sim::FileId;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, OperationKind, OutcomeView, ReadFrom, View};
+use replicarium_player::verdicts::Verdicts;
 use replicarium_session::Session;
 use yew::prelude::*;
 
@@ -16,12 +17,14 @@ use crate::labels::{self, Shared};
 use crate::names;
 use crate::panes::backups::Backups;
 use crate::panes::invariants::Invariants;
+use crate::panes::services;
 use crate::stage::service;
 use crate::violations::ViolationView;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) view: Shared<View>,
+    pub(crate) verdicts: Verdicts,
     pub(crate) wanted: WantedCopies,
     pub(crate) backups: Backups,
     pub(crate) applied_twice: Vec<FileId>,
@@ -70,9 +73,9 @@ impl Component for LedgerPane {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { view, backups, broken, locks, act, .. } = ctx.props();
+        let Props { view, verdicts, backups, broken, locks, act, .. } = ctx.props();
         if service::serves_only(view) {
-            return services(view, broken, act);
+            return only_services(ctx.props());
         }
         let (verdict, title, sentence) = view.ledger.headline();
         let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, ctx.props())) }</ul> };
@@ -86,12 +89,10 @@ impl Component for LedgerPane {
                     <b>{ title }</b>
                     <small>{ sentence }</small>
                 </div>
+                <div key="services">{ services::rows(view, verdicts, locks) }</div>
                 <div key="parts">{ for parts }</div>
                 if !backups.is_empty() {
                     <div key="backups" class="policy">{ backups.draw(locks, act) }</div>
-                }
-                if !view.services.is_empty() {
-                    <div key="services" class="policy">{ service_duties(view) }</div>
                 }
                 <div key="policy" class="policy">
                     <h2>{ "Policy" }</h2>
@@ -112,35 +113,15 @@ impl Component for LedgerPane {
     }
 }
 
-/// The pane for a cluster without files, which shows the serving instances instead of copies.
-fn services(view: &View, broken: &Shared<Vec<ViolationView>>, act: &Callback<Act>) -> Html {
-    let serving = service::serving(view);
-    let is_serving = !serving.is_empty();
-    html! {
+/// The pane for a cluster without files.
+fn only_services(Props { view, verdicts, broken, locks, act, .. }: &Props) -> Html {
+    names::shown(html! {
         <>
-            <div key="headline" class={classes!("headline", if is_serving { "safe" } else { "lost" })}
-                data-testid="headline">
-                <b>{ if is_serving { "An instance is serving." } else { "No instance is serving." } }</b>
-                <small>{ "A service stores no files, so any instance can replace another." }</small>
-            </div>
-            <Invariants key="invariants" broken={broken.clone()} contracts={Vec::new()} protocol={Description::new(Layout::Fan).with_roles(Roles::PRIMARY)} act={act.clone()} />
-            <div key="services" class="policy">{ service_duties(view) }</div>
+            { services::headline(verdicts) }
+            { services::rows(view, verdicts, locks) }
+            <Invariants broken={broken.clone()} contracts={Vec::new()} protocol={Description::new(Layout::Fan).with_roles(Roles::PRIMARY)} act={act.clone()} />
         </>
-    }
-}
-
-/// The duty of each instance of each service.
-fn service_duties(view: &View) -> Html {
-    let rows = view.services.iter().map(|service| {
-        let who = service.instances.iter().map(|instance| format!("{} {}", instance.server, replicarium_stage::scene::duty_word(instance.duty)));
-        html! { <div key={service.name.clone()}><dt>{ &service.name }</dt><dd>{ who.collect::<Vec<_>>().join(", ") }</dd></div> }
-    });
-    html! {
-        <>
-            <h2>{ if view.services.len() == 1 { "Service" } else { "Services" } }</h2>
-            <dl>{ for rows }</dl>
-        </>
-    }
+    })
 }
 
 /// A file at risk is not lost, so the headline has the safe colour and only the line below it warns.

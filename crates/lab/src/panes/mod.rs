@@ -7,11 +7,13 @@ pub(crate) mod figures;
 pub(crate) mod inspector;
 pub(crate) mod invariants;
 pub(crate) mod ledger;
+pub(crate) mod services;
 pub(crate) mod sidebar;
 
 use replicarium_engine::check::Statement;
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
 use replicarium_engine::world::View;
+use replicarium_player::verdicts::Verdicts;
 use yew::prelude::*;
 
 use crate::act::{Act, Tab};
@@ -33,6 +35,8 @@ use crate::violations::ViolationView;
 pub(crate) struct Props {
     pub(crate) tab: Tab,
     pub(crate) view: Shared<View>,
+    #[prop_or_default]
+    pub(crate) verdicts: Verdicts,
     /// The visible clock's 0.
     pub(crate) start: Time,
     /// The metrics, kept current only while their tab is shown.
@@ -74,6 +78,7 @@ impl Component for Panes {
         let Props {
             tab,
             view,
+            verdicts,
             start,
             figures,
             broken,
@@ -91,7 +96,7 @@ impl Component for Panes {
         } = ctx.props();
         let pane = match tab {
             Tab::Ledger => {
-                html! { <LedgerPane key="ledger" view={view.clone()} wanted={wanted.clone()} backups={backups.clone()} applied_twice={applied_twice.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /> }
+                html! { <LedgerPane key="ledger" view={view.clone()} verdicts={verdicts.clone()} wanted={wanted.clone()} backups={backups.clone()} applied_twice={applied_twice.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /> }
             }
             Tab::Figures => html! { <FiguresPane key="figures" figures={figures.clone()} /> },
             Tab::Inspect => {

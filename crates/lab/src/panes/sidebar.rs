@@ -143,7 +143,7 @@ impl Sidebar {
     ) -> Html {
         let view = &monitor.snapshot().for_panes;
         html! {
-            <Panes key="panes" tab={self.tab} view={view.clone()} start={session.start()}
+            <Panes key="panes" tab={self.tab} view={view.clone()} verdicts={monitor.snapshot().verdicts.clone()} start={session.start()}
                 wanted={WantedCopies::of(session, view)} backups={Backups::of(session)} applied_twice={ledger::applied_twice(session, view)}
                 figures={self.metrics.clone()} broken={monitor.violations()} failures={self.failures(session, view)}
                 selected={self.inspected} lines={self.details.lines.clone()}

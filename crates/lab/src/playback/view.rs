@@ -23,7 +23,7 @@ impl Playback {
                     playing={self.is_playing} speed={self.speed} behind={self.is_playing && self.clock.is_behind()}
                     stop={self.stepper.stop()} searching={self.stepper.is_searching()} hidden_stop={hidden_stop(session)}
                     track={timeline.track.clone()} flags={monitor.flags()} tree={runs.tree()}
-                    outcome={runs.outcome(&monitor.snapshot().live)} {shown} act={act.clone()} />
+                    outcome={runs.outcome(&monitor.snapshot().live, &monitor.snapshot().verdicts)} {shown} act={act.clone()} />
                 { monitor.view_log(session, self.is_playing, act) }
             </footer>
         }

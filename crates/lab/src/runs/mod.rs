@@ -7,6 +7,7 @@ mod summary;
 use std::sync::Arc;
 
 use replicarium_engine::world::{Command, View};
+use replicarium_player::verdicts::Verdicts;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Begun, BranchError, BranchId, Branches, Opening, Session, Turn};
 
@@ -85,9 +86,9 @@ impl Runs {
     }
 
     /// The outcome of the current run: live at its end, and from its summary when rewound.
-    pub(crate) fn outcome(&self, live: &View) -> BranchOutcome {
+    pub(crate) fn outcome(&self, live: &View, verdicts: &Verdicts) -> BranchOutcome {
         if self.session().now() == self.session().end() {
-            BranchOutcome::of(live)
+            BranchOutcome::of(live, verdicts)
         } else {
             self.summaries.outcome(&self.branches)
         }

@@ -76,10 +76,7 @@ impl BranchScan {
             }
             Self::Settling(mut settling) => match settling.0.go_on(has_time)? {
                 Some(Opened { session, .. }) => {
-                    return Ok(Progress::Done(BranchSummary {
-                        outcome: BranchOutcome::of(&session.view()),
-                        ..settling.1
-                    }));
+                    return Ok(Progress::Done(BranchSummary { outcome: BranchOutcome::now(&session), ..settling.1 }));
                 }
                 None => Self::Settling(settling),
             },
@@ -128,7 +125,7 @@ mod tests {
     #[test]
     fn a_branch_left_during_a_failover_gets_the_outcome_of_the_failover() {
         let session = left_at("active-standby", 550);
-        assert_eq!(BranchOutcome::of(&session.view()), BranchOutcome::NotServed(1));
+        assert_eq!(BranchOutcome::now(&session), BranchOutcome::NotServed(1));
         assert_eq!(outcome(session), BranchOutcome::Served);
         let mut session = left_at("three-copies", 5_000);
         session.apply(Command::Crash { server: ServerId(1) }).unwrap();

@@ -1,7 +1,7 @@
 //! The roles of a service's instances.
 
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::{Duty, View};
+use replicarium_engine::world::View;
 use replicarium_session::Session;
 use replicarium_stage::scene::duty_word;
 pub(crate) use replicarium_stage::scene::is_service as serves_only;
@@ -24,10 +24,4 @@ pub(crate) fn duties(server: ServerId, view: &View) -> impl Iterator<Item = (&st
         let instance = service.instances.iter().find(|instance| instance.server == server)?;
         Some((service.name.as_str(), duty_word(instance.duty).to_owned()))
     })
-}
-
-/// The servers with an active instance.
-pub(crate) fn serving(view: &View) -> Vec<ServerId> {
-    let instances = view.services.iter().flat_map(|service| &service.instances);
-    instances.filter(|instance| instance.duty == Duty::Serves).map(|instance| instance.server).collect()
 }

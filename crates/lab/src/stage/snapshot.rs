@@ -3,6 +3,7 @@
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageView, Traffic, View};
 use replicarium_player::hint::{Hint, hint};
+use replicarium_player::verdicts::Verdicts;
 use replicarium_session::Session;
 use replicarium_stage::scene::focus::Focus;
 use replicarium_stage::scene::{Detail, Scene};
@@ -24,10 +25,12 @@ const YIELD_MS: f64 = 16.0;
 pub(crate) struct Snapshot {
     /// The newest view. While time runs, its messages may be out of date.
     pub(crate) live: Shared<View>,
-    /// The newest view that differed from the one before in more than its time and its messages.
+    /// The newest view that differed from the one before in more than its time and its messages, or had other verdicts.
     pub(crate) last_changed: Shared<View>,
     /// The view for the panes, which is refreshed only a few times a second.
     pub(crate) for_panes: Shared<View>,
+    /// The verdicts on the services in the newest view.
+    pub(crate) verdicts: Verdicts,
     /// The hint for the view of the panes.
     pub(crate) hint: Shared<Hint>,
     /// What the stage shows of the newest view.
@@ -45,9 +48,11 @@ pub(crate) struct Snapshot {
 impl Snapshot {
     pub(crate) fn new(session: &Session, detail: Detail) -> Self {
         let live = Shared::new(shown_view(session));
+        let verdicts = Verdicts::of(session, &live);
         Self {
             scene: Shared::new(Scene::of(session, &live, detail, None)),
-            hint: Shared::new(hint(session, &live)),
+            hint: Shared::new(hint(session, &live, &verdicts)),
+            verdicts,
             last_changed: live.clone(),
             for_panes: live.clone(),
             live,
@@ -114,7 +119,7 @@ impl Snapshot {
 
     fn update_panes(&mut self, session: &Session) {
         self.for_panes = self.last_changed.clone();
-        self.hint = Shared::new(hint(session, &self.for_panes));
+        self.hint = Shared::new(hint(session, &self.for_panes, &self.verdicts));
     }
 
     /// The messages in flight.
@@ -131,7 +136,10 @@ impl Snapshot {
         self.incidents = session.events().incidents().len();
         self.messages = None;
         self.ahead = Span::ZERO;
-        if !same(&self.live, &self.last_changed) {
+        let verdicts = self.verdicts.updated(session, &self.live);
+        let has_same_verdicts = verdicts == self.verdicts;
+        self.verdicts = verdicts;
+        if !has_same_verdicts || !same(&self.live, &self.last_changed) {
             self.last_changed = self.live.clone();
         }
         let scene = Scene::of(session, &self.live, self.scene.detail, Some(&self.scene));

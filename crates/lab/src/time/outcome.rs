@@ -1,7 +1,9 @@
 //! A short summary of a branch's outcome.
 
-use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{Duty, View};
+use replicarium_engine::world::View;
+use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
+use replicarium_player::verdicts::Verdicts;
+use replicarium_session::Session;
 
 /// The worst condition in a branch's final state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -12,7 +14,9 @@ pub(crate) enum BranchOutcome {
     NothingLost,
     /// There are no files, and every service is available.
     Served,
-    /// The number of services with no serving instance.
+    /// A service is overloaded.
+    Overloaded,
+    /// The number of services that are down.
     NotServed(usize),
     /// The number of files that exist but that no client can reach.
     OutOfReach(usize),
@@ -21,16 +25,17 @@ pub(crate) enum BranchOutcome {
 }
 
 impl BranchOutcome {
-    pub(crate) fn of(view: &View) -> Self {
+    pub(crate) fn now(session: &Session) -> Self {
+        let view = session.view();
+        Self::of(&view, &Verdicts::of(session, &view))
+    }
+
+    pub(crate) fn of(view: &View, verdicts: &Verdicts) -> Self {
         let rows = &view.ledger.rows;
-        let count = |verdict: Verdict| rows.iter().filter(|row| row.verdict == verdict).count();
-        let is_served = |duty: Duty| duty == Duty::Serves;
-        let not_served = view
-            .services
-            .iter()
-            .filter(|service| !service.instances.iter().any(|instance| is_served(instance.duty)))
-            .count();
-        match (count(Verdict::LostAcknowledged), count(Verdict::Unavailable), not_served) {
+        let files = |verdict: Verdict| rows.iter().filter(|row| row.verdict == verdict).count();
+        let services = |verdict: ServiceVerdict| verdicts.rows().filter(|row| row.verdict == verdict).count();
+        match (files(Verdict::LostAcknowledged), files(Verdict::Unavailable), services(ServiceVerdict::Down)) {
+            (0, 0, 0) if services(ServiceVerdict::Overloaded) > 0 => Self::Overloaded,
             (0, 0, 0) if rows.is_empty() && !view.services.is_empty() => Self::Served,
             (0, 0, 0) => Self::NothingLost,
             (0, 0, services) => Self::NotServed(services),
@@ -44,6 +49,7 @@ impl BranchOutcome {
             Self::Unknown => "…".to_owned(),
             Self::NothingLost => "nothing lost".to_owned(),
             Self::Served => "available".to_owned(),
+            Self::Overloaded => "overloaded".to_owned(),
             Self::NotServed(1) => "service down".to_owned(),
             Self::NotServed(services) => format!("{services} services down"),
             Self::OutOfReach(1) => "1 unavailable".to_owned(),
@@ -57,7 +63,7 @@ impl BranchOutcome {
         match self {
             Self::Unknown => "unknown",
             Self::NothingLost | Self::Served => "kept",
-            Self::NotServed(_) | Self::OutOfReach(_) => "away",
+            Self::Overloaded | Self::NotServed(_) | Self::OutOfReach(_) => "away",
             Self::Lost(_) => "lost",
         }
     }
@@ -68,7 +74,6 @@ mod tests {
     use replicarium_engine::sim::{ServerId, Span};
     use replicarium_engine::world::Command;
     use replicarium_scenario::Scenario;
-    use replicarium_session::Session;
 
     use super::*;
 
@@ -79,7 +84,7 @@ mod tests {
             session.apply(command).expect("it can be done");
         }
         session.advance(session.now() + Span::from_millis(20));
-        BranchOutcome::of(&session.view())
+        BranchOutcome::now(&session)
     }
 
     fn crash(server: u16) -> Command {

@@ -8,7 +8,8 @@ use super::remedy::{self, Remedy};
 use super::{Advice, Offer, Step};
 use crate::action::is_service;
 use crate::board::Board;
-use crate::story::{Beat, caption, short_name};
+use crate::story::{Beat, caption, service_troubles, short_name};
+use crate::verdicts::Verdicts;
 
 /// What is true of a run now, and what to try.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,9 +22,13 @@ pub struct Hint {
 
 /// The hint for a run that is now as `view` shows it.
 #[must_use]
-pub fn hint(session: &Session, view: &View) -> Hint {
-    let state = outage(session, view).unwrap_or_else(|| caption(&Beat::Summary, session, view).text());
-    if let Some(Remedy { reason, label, command }) = remedy::most_urgent(session, view) {
+pub fn hint(session: &Session, view: &View, verdicts: &Verdicts) -> Hint {
+    let state = match outage(session, view) {
+        Some(outage) => format!("{outage} {}", service_troubles(session, view, verdicts).text()).trim_end().to_owned(),
+        None => caption(&Beat::Summary, session, view, verdicts).text(),
+    };
+    let urgent = remedy::of_services(verdicts).or_else(|| remedy::most_urgent(session, view));
+    if let Some(Remedy { reason, label, command }) = urgent {
         let advice = session.named(format!("{reason} {label}."));
         return Hint { text: format!("{state} {advice}"), button: Some((label, command)) };
     }

@@ -26,6 +26,8 @@ pub struct Rescue {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
     Give(Command),
+    /// Commands that help only together, as one action.
+    GiveAll(Vec<Command>),
     Rescue(Rescue),
     /// Takes back a kill, and stays at the guide's step.
     UndoKill,

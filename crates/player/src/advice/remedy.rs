@@ -8,6 +8,7 @@ use replicarium_session::Session;
 
 use crate::board::column::ServerState;
 use crate::story::short_name;
+use crate::verdicts::Verdicts;
 
 pub(super) struct Remedy {
     /// Whole sentences.
@@ -40,6 +41,16 @@ pub(super) fn most_urgent(session: &Session, view: &View) -> Option<Remedy> {
     let adjustable = stored.filter(|row| session.world().is_adjustable(row.file));
     let all = adjustable.filter_map(|row| session.advice(row.file));
     all.min_by_key(|advice| !advice.blocker.stops_requests()).map(Remedy::of_engine)
+}
+
+/// The first step against a service's outage or overload.
+pub(super) fn of_services(verdicts: &Verdicts) -> Option<Remedy> {
+    let steps = verdicts.all().iter().map(|verdict| &verdict.cure).find(|steps| !steps.is_empty())?;
+    let mut remedy = Remedy::of_engine(steps[0].clone());
+    if steps.len() > 1 {
+        remedy.reason = format!("{} The fix takes {} steps, and this is the first.", remedy.reason, steps.len());
+    }
+    Some(remedy)
 }
 
 /// The running server that is most up to date, while the cluster waits for an operator.

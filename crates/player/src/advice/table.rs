@@ -248,7 +248,7 @@ impl<'a> Situation<'a> {
         self.restore(row)
     }
 
-    fn restore(&self, row: &Row) -> Option<Advice> {
+    pub(super) fn restore(&self, row: &Row) -> Option<Advice> {
         // What a restore would change is not known until the requests have ended. Those of a workload never end.
         let is_busy =
             if has_workload(self.session) { self.session.world().is_restoring() } else { self.has_requests() };

@@ -14,15 +14,16 @@ use super::origin::given;
 use super::row::{Row, Status};
 use super::service_claim::ServiceFact;
 use super::write_rules::{is_toggle, waits_for_acks};
+use crate::verdicts::Verdicts;
 
-pub(crate) fn claims(session: &Session, view: &View, board: &Board) -> Vec<Claim> {
+pub(crate) fn claims(session: &Session, view: &View, board: &Board, verdicts: &Verdicts) -> Vec<Claim> {
     let mut writer = Writer { session, view, board, claims: Vec::new() };
     match given(session).next_back() {
         Some(command) => writer.action(command),
         None if board.services.is_empty() => writer.opening(),
         None => {}
     }
-    writer.services();
+    writer.services(verdicts);
     writer.claims
 }
 
@@ -87,11 +88,14 @@ impl<'a> Writer<'a> {
     }
 
     /// The first service, and any other that is in trouble.
-    fn services(&mut self) {
+    fn services(&mut self, verdicts: &Verdicts) {
         for (index, service) in self.board.services.iter().enumerate() {
-            let fact = ServiceFact::of(service, self.session);
+            let Some(verdict) = verdicts.get(&service.name) else { continue };
+            let fact = ServiceFact::of(service, verdict, self.session);
             let is_idle = matches!(fact, ServiceFact::Runs { .. }) && (index > 0 || self.claims.len() > 1);
-            self.claims.extend((!is_idle).then(|| Claim::OfService(service.name.clone(), fact)));
+            if !is_idle {
+                self.claims.push(Claim::OfService(service.name.clone(), fact));
+            }
         }
     }
 

@@ -141,7 +141,7 @@ impl Board {
         Failover::hold_back(&mut board, session, view);
         let described =
             view.services.iter().filter_map(|one| Some((session.world().describe_service(&one.name)?, one)));
-        board.services = described.map(|(service, one)| Service::of(service, one, &board)).collect();
+        board.services = described.map(|(service, one)| Service::of(service, one, view, &board)).collect();
         board
     }
 
@@ -164,6 +164,12 @@ impl Board {
     pub(crate) fn lanes_of_services(&self) -> impl Iterator<Item = [NodeId; 2]> {
         let active = self.services.iter().flat_map(|service| service.servers(InstanceState::Active));
         active.map(|server| lane(CLIENT, server.into()))
+    }
+
+    /// The lanes from the client to the active instances that it can't reach.
+    pub(crate) fn cut_lanes_of_services(&self) -> impl Iterator<Item = [NodeId; 2]> {
+        let unreachable = self.services.iter().flat_map(|service| service.servers(InstanceState::Unreachable));
+        unreachable.map(|server| lane(CLIENT, server.into()))
     }
 
     /// Whether the instances of some service or the copies of some file can change.

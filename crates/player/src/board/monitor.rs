@@ -1,15 +1,14 @@
 //! What the table shows of its services while their visitors come, and what trials say about them.
 
-use std::rc::Rc;
-
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::ledger::{ServiceRow, ServiceTrouble, ServiceVerdict};
+use replicarium_engine::world::ledger::{ServiceTrouble, ServiceVerdict};
 use replicarium_session::Session;
 
 use super::Board;
 use super::service::{self, Service};
 use super::transfer::Transfer;
 use super::visitors::{self, Queue, Visitors};
+use crate::verdicts::Verdicts;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Monitor {
@@ -18,15 +17,9 @@ pub(crate) struct Monitor {
     /// For each service.
     pub(crate) queues: Vec<Vec<Queue>>,
     pub(crate) dots: Vec<Transfer>,
-    verdicts: Option<Rc<Verdicts>>,
-}
-
-/// Trials take longer than a frame, so their results stay until the table changes.
-#[derive(Debug, PartialEq, Eq)]
-struct Verdicts {
-    board: Board,
-    is_at_rest: bool,
-    rows: Vec<ServiceRow>,
+    pub(crate) verdicts: Verdicts,
+    /// A mark could give an exercise's answer away.
+    has_marks: bool,
 }
 
 /// A server whose kill has stopped or overloaded a service in a trial.
@@ -63,42 +56,32 @@ impl Board {
 }
 
 impl Monitor {
-    /// It tries nothing, and so gives no exercise's answer away. None without a service.
-    pub(crate) fn of(session: &Session, board: &Board) -> Option<Self> {
+    /// None without a service.
+    pub(crate) fn of(session: &Session, board: &Board, verdicts: &Verdicts) -> Option<Self> {
+        let shown = board.shown_service()?;
         Some(Self {
-            visitors: Visitors::of(board.shown_service()?, session),
+            visitors: Visitors::of(shown, verdicts.get(&shown.name)?, session),
             queues: board.services.iter().map(|service| visitors::queues(service, session)).collect(),
             dots: visitors::dots(session),
-            verdicts: None,
+            verdicts: verdicts.clone(),
+            has_marks: true,
         })
     }
 
-    /// Adds the verdicts. `earlier` is the last monitor of the same run, if time has only passed since.
-    pub(crate) fn with_verdicts(
-        self,
-        session: &Session,
-        board: &Board,
-        is_at_rest: bool,
-        earlier: Option<&Self>,
-    ) -> Self {
-        let known = earlier.and_then(|earlier| earlier.verdicts.clone());
-        let verdicts = known
-            .filter(|known| known.is_at_rest == is_at_rest && known.board == *board)
-            .unwrap_or_else(|| Rc::new(Verdicts { board: board.clone(), is_at_rest, rows: session.service_rows() }));
-        Self { verdicts: Some(verdicts), ..self }
+    pub(crate) fn without_marks(self) -> Self {
+        Self { has_marks: false, ..self }
     }
 
-    fn rows(&self) -> &[ServiceRow] {
-        self.verdicts.as_ref().map_or(&[], |verdicts| &verdicts.rows)
-    }
-
-    pub(crate) fn verdict(&self, service: &Service) -> Option<&ServiceRow> {
-        self.rows().iter().find(|row| row.name == service.name)
+    pub(crate) fn without_dots(self) -> Self {
+        Self { dots: Vec::new(), ..self }
     }
 
     /// The worst that the kill of a server has done.
     pub(crate) fn mark(&self, server: ServerId) -> Option<Mark<'_>> {
-        let marks = self.rows().iter().filter_map(|row| {
+        if !self.has_marks {
+            return None;
+        }
+        let marks = self.verdicts.rows().filter_map(|row| {
             let point = row.single_points.iter().find(|point| point.server == server)?;
             Some(Mark { service: &row.name, trouble: &point.trouble })
         });

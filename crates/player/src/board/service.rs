@@ -2,13 +2,13 @@
 
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::{FileId, ServerId};
-use replicarium_engine::world::{Command, Duty, ServiceDescription, ServiceOption, ServiceView};
+use replicarium_engine::world::{Command, Duty, ServiceDescription, ServiceOption, ServiceView, View};
 
 use super::Board;
 use super::column::{Column, ServerState};
 use super::request::Request;
-use super::row::{Row, Status};
 use crate::story::short_name;
+use crate::verdicts::is_cut_from_visitors;
 use crate::website::{CAPACITY, FEW, MANY, WEBSITE};
 
 const TRAFFIC: [(&str, u32); 3] = [("none", 0), ("few", FEW), ("many", MANY)];
@@ -22,6 +22,8 @@ pub(crate) enum InstanceState {
     Starting,
     Standby,
     Active,
+    /// It is active, but the visitors are cut off from it.
+    Unreachable,
     /// Its server is stopped or cut off.
     Offline,
     /// Its server is killed.
@@ -32,17 +34,6 @@ pub(crate) enum InstanceState {
 pub(crate) struct Instance {
     pub(crate) server: ServerId,
     pub(crate) state: InstanceState,
-}
-
-/// What can be said without a trial. Only a trial shows that a service is up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ServiceState {
-    Running,
-    Overloaded,
-    LacksFile,
-    /// No instance is active, but one stands by.
-    FailingOver,
-    Down,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,7 +47,6 @@ pub(crate) struct Service {
     pub(crate) calls_per_second: u32,
     /// One for each column.
     pub(crate) instances: Vec<Instance>,
-    pub(crate) state: ServiceState,
 }
 
 /// An option of a service, with its values.
@@ -71,13 +61,16 @@ pub(crate) struct Choice {
     pub(crate) is_chosen: bool,
 }
 
-fn instance_state(column: &Column, service: &ServiceDescription, view: &ServiceView) -> InstanceState {
+fn instance_state(column: &Column, service: &ServiceDescription, duties: &ServiceView, view: &View) -> InstanceState {
     let is_active = service.active.contains(&column.id);
     // A lone instance that replaces a killed one is no standby, although it begins as one.
     let stands_by = service.wanted != Some(1)
-        && view.instances.iter().any(|one| one.server == column.id && one.duty == Duty::StandsBy);
+        && duties.instances.iter().any(|one| one.server == column.id && one.duty == Duty::StandsBy);
     match column.state {
-        ServerState::Running if is_active => InstanceState::Active,
+        ServerState::Running | ServerState::CutOff if is_active && !is_cut_from_visitors(column.id, view) => {
+            InstanceState::Active
+        }
+        ServerState::Running if is_active => InstanceState::Unreachable,
         ServerState::Running if !service.servers.contains(&column.id) && !column.is_leaving => InstanceState::Free,
         _ if !service.servers.contains(&column.id) => InstanceState::Empty,
         ServerState::Running if stands_by => InstanceState::Standby,
@@ -87,24 +80,12 @@ fn instance_state(column: &Column, service: &ServiceDescription, view: &ServiceV
     }
 }
 
-fn is_readable(row: &Row) -> bool {
-    row.exists() && !(row.status == Status::Unavailable && row.holders.is_empty())
-}
-
 impl Service {
-    pub(super) fn of(service: ServiceDescription, view: &ServiceView, board: &Board) -> Self {
-        let instance = |column: &Column| Instance { server: column.id, state: instance_state(column, &service, view) };
+    pub(super) fn of(service: ServiceDescription, duties: &ServiceView, view: &View, board: &Board) -> Self {
+        let instance =
+            |column: &Column| Instance { server: column.id, state: instance_state(column, &service, duties, view) };
         let instances: Vec<Instance> = board.columns.iter().map(instance).collect();
-        let count = |state| instances.iter().filter(|instance| instance.state == state).count() as u64;
         let file = board.rows.iter().find(|row| Some(row.file) == service.reads);
-        let capacity = service.capacity.map(|each| u64::from(each) * count(InstanceState::Active));
-        let state = match count(InstanceState::Active) {
-            0 if count(InstanceState::Standby) > 0 => ServiceState::FailingOver,
-            0 => ServiceState::Down,
-            _ if file.is_some_and(|row| !is_readable(row)) => ServiceState::LacksFile,
-            _ if capacity.is_some_and(|most| u64::from(service.calls_per_second) > most) => ServiceState::Overloaded,
-            _ => ServiceState::Running,
-        };
         Self {
             id: service.id,
             wanted: service.wanted.unwrap_or(u8::try_from(service.servers.len()).unwrap_or(u8::MAX)),
@@ -114,7 +95,6 @@ impl Service {
             read_from: service.read_from,
             calls_per_second: service.calls_per_second,
             instances,
-            state,
         }
     }
 
@@ -160,7 +140,8 @@ impl Service {
 
     /// The command that starts an instance on a server. It takes the place of a killed one, if there is one.
     pub(crate) fn start_on(&self, server: ServerId) -> Command {
-        let alive = [InstanceState::Starting, InstanceState::Offline].map(|state| self.servers(state).len());
+        let alive = [InstanceState::Starting, InstanceState::Unreachable, InstanceState::Offline]
+            .map(|state| self.servers(state).len());
         let count = u8::try_from(self.ready() + alive.iter().sum::<usize>() + 1).unwrap_or(u8::MAX);
         self.with_instances(count.max(self.wanted), Some(server))
     }

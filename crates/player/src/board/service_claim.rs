@@ -7,8 +7,9 @@ use replicarium_engine::world::{Command, EventKind, ServiceOption};
 use replicarium_session::Session;
 
 use super::origin::given;
-use super::service::{InstanceState, Service, ServiceState, noun, title};
+use super::service::{InstanceState, Service, noun, title};
 use crate::story::short_name;
+use crate::verdicts::{Outage, Verdict};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ServiceFact {
@@ -17,6 +18,8 @@ pub(crate) enum ServiceFact {
         has_visitors: bool,
     },
     LacksFile(String),
+    /// The visitors can't reach these active instances.
+    CutOff(Vec<ServerId>),
     Overloaded {
         active: Vec<ServerId>,
         has_standby: bool,
@@ -35,15 +38,16 @@ pub(crate) enum ServiceFact {
 }
 
 impl ServiceFact {
-    pub(super) fn of(service: &Service, session: &Session) -> Self {
+    pub(super) fn of(service: &Service, verdict: &Verdict, session: &Session) -> Self {
         let active = service.servers(InstanceState::Active);
         let standbys = service.servers(InstanceState::Standby);
-        match service.state {
-            ServiceState::Down => Self::Down,
-            ServiceState::FailingOver => Self::AwaitsFailover { has_visitors: service.calls_per_second > 0 },
-            ServiceState::LacksFile => Self::LacksFile(service.reads.clone().unwrap_or_default()),
-            ServiceState::Overloaded => Self::Overloaded { active, has_standby: !standbys.is_empty() },
-            ServiceState::Running => match given(session).next_back() {
+        match &verdict.outage {
+            Some(Outage::Other) => Self::Down,
+            Some(Outage::FailingOver) => Self::AwaitsFailover { has_visitors: service.calls_per_second > 0 },
+            Some(Outage::LacksFile) => Self::LacksFile(service.reads.clone().unwrap_or_default()),
+            Some(Outage::CutOff(servers)) => Self::CutOff(servers.clone()),
+            None if verdict.is_overloaded() => Self::Overloaded { active, has_standby: !standbys.is_empty() },
+            None => match given(session).next_back() {
                 Some(Command::SetService { options, .. }) => match options[..] {
                     [ServiceOption::ReadFrom(_)] => Self::Reads(service.read_from),
                     [ServiceOption::Mode(_)] if active.len() > 1 => Self::Shared(active),
@@ -74,7 +78,7 @@ impl ServiceFact {
     }
 
     pub(super) fn is_trouble(&self) -> bool {
-        matches!(self, Self::Down | Self::LacksFile(_) | Self::Overloaded { .. })
+        matches!(self, Self::Down | Self::LacksFile(_) | Self::CutOff(_) | Self::Overloaded { .. })
     }
 
     pub(super) fn sentence(&self, name: &str) -> String {
@@ -83,7 +87,10 @@ impl ServiceFact {
             Self::Down => format!("{subject} is down."),
             Self::AwaitsFailover { has_visitors: true } => "Visitors wait until the silence is noticed.".to_owned(),
             Self::AwaitsFailover { .. } => "The standby takes over once the silence is noticed.".to_owned(),
-            Self::LacksFile(file) => format!("{subject} runs, but it can't read {}.", short_name(file)),
+            Self::LacksFile(file) => format!("{subject} is down, because it can't read {}.", short_name(file)),
+            Self::CutOff(servers) => {
+                format!("{subject} is down for its visitors, who can't reach {}.", listed(servers))
+            }
             Self::Overloaded { active, has_standby: true } => {
                 format!("Visitors queue at {}, while the standby does nothing.", listed(active))
             }

@@ -1,6 +1,5 @@
 //! What a service's visitors get: the last page, how long each one waited, and the calls under way.
 
-use replicarium_engine::check::Outage;
 use replicarium_engine::client::Outcome;
 use replicarium_engine::replication::{Epoch, Version};
 use replicarium_engine::sim::{Content, NodeId, ServerId, Span, Time};
@@ -8,8 +7,9 @@ use replicarium_engine::world::{CallView, Command, MessageKind, MessageView, Ser
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 
-use super::service::{InstanceState, Service, ServiceState};
+use super::service::{InstanceState, Service};
 use super::transfer::Transfer;
+use crate::verdicts::{Outage, Verdict};
 
 /// The chart has room for so many calls. At most a quarter of them are still waiting.
 pub(crate) const BARS: usize = 60;
@@ -55,7 +55,7 @@ pub(crate) enum Summary {
     NoAnswerYet,
     IsDown(Span),
     WasDown(Span),
-    /// No call has been answered for this long, but a standby is about to take over.
+    /// No call has been answered for this long, but a standby is about to take over, or the service is just back.
     IsSilent(Span),
     /// An outage that every call has outlasted.
     WasSilent(Span),
@@ -147,7 +147,7 @@ fn last_downtime(session: &Session, calls: &[CallView]) -> Option<Downtime> {
         return None;
     }
     let mut start = last.start;
-    for Outage { start: earlier, end, .. } in outages.into_iter().rev() {
+    for replicarium_engine::check::Outage { start: earlier, end, .. } in outages.into_iter().rev() {
         if served().any(|at| end <= at && at <= start) || (end < known_since && served().next().is_some()) {
             break;
         }
@@ -162,7 +162,7 @@ fn last_downtime(session: &Session, calls: &[CallView]) -> Option<Downtime> {
 }
 
 impl Visitors {
-    pub(crate) fn of(service: &Service, session: &Session) -> Self {
+    pub(crate) fn of(service: &Service, verdict: &Verdict, session: &Session) -> Self {
         let recent = Calls::of(service, session);
         let calls = &recent.all;
         let downtime = last_downtime(session, calls);
@@ -186,12 +186,13 @@ impl Visitors {
             };
             calls.iter().any(is_lost)
         });
+        let is_failing_over = verdict.outage == Some(Outage::FailingOver);
         let summary = match downtime {
             _ if service.calls_per_second == 0 => Summary::NoVisitors,
-            Some(down) if !down.is_over && !has_lost_calls && service.state != ServiceState::Down => {
-                Summary::IsSilent(down.end.since(down.start))
+            Some(down) if !down.is_over && verdict.is_down() && (has_lost_calls || !is_failing_over) => {
+                Summary::IsDown(down.end.since(down.start))
             }
-            Some(down) if !down.is_over => Summary::IsDown(down.end.since(down.start)),
+            Some(down) if !down.is_over => Summary::IsSilent(down.end.since(down.start)),
             Some(down) if down.end >= last_action && bars.iter().any(|bar| bar.is_in_outage) => {
                 let length = down.end.since(down.start);
                 // An outage that is over must not hide that calls still fail.

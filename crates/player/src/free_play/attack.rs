@@ -12,9 +12,11 @@ use super::attack_playback::Playback;
 use super::guide::LaterSteps;
 use crate::advice::{Advice, Step};
 use crate::board::claim::{AttackFact, Claim};
+use crate::board::monitor::Monitor;
 use crate::board::trial::{Fix, ShownTrials};
 use crate::board::{Board, is_drawn, view_without_traffic};
 use crate::search::attack::{Attack, Finding, Order};
+use crate::search::replay::Aftermath;
 use crate::search::report::Report;
 use crate::table::Table;
 
@@ -141,12 +143,15 @@ impl AttackRun {
     }
 
     /// Replaces the real cluster with the attacked one. Its verdict stands beside the copies that it has struck.
-    pub(super) fn show_in(&self, table: &mut Table, later: Option<LaterSteps>) {
+    pub(super) fn show_in(&self, table: &mut Table, last: &Table, later: Option<LaterSteps>) {
         if let Some(session) = self.played_session() {
             let view = view_without_traffic(session);
             let messages = view.messages.iter().filter(|message| is_drawn(message)).cloned().collect();
             *table = Table::new(session, &view, Board::of(session, &view), table.advice.clone(), messages);
-            table.monitor = later.and_then(|later| (later.monitor)(session, &table.board));
+            if let Some((later, earlier)) = later.zip(last.monitor.as_ref()) {
+                let verdicts = (later.update_verdicts)(&earlier.verdicts, session, &view);
+                table.monitor = (later.monitor)(session, &table.board, &verdicts).map(Monitor::without_marks);
+            }
             return;
         }
         let mut shown = ShownTrials::default();
@@ -157,6 +162,10 @@ impl AttackRun {
             Phase::Playing { attack, .. } => {
                 let Some(last) = attack.steps.last() else { return };
                 table.board.rows.clone_from(&last.rows);
+                if let Some(Aftermath { services, monitor }) = attack.aftermath.clone() {
+                    table.board.services = services;
+                    table.monitor = Some(monitor);
+                }
                 shown.current = Some(last.trial.clone());
                 shown.attack =
                     (1..).zip(&attack.steps).map(|(number, step)| format!("{number}. {}", step.label)).collect();
@@ -165,7 +174,7 @@ impl AttackRun {
         }
         table.board.failovers.clear();
         table.results.clear();
-        table.monitor.iter_mut().for_each(|monitor| monitor.dots.clear());
+        table.monitor = table.monitor.take().map(|monitor| monitor.without_marks().without_dots());
         table.show_trials(shown);
     }
 }
@@ -195,6 +204,12 @@ impl FreePlay {
 
     pub(crate) fn attack_report(&self) -> Option<&Report> {
         self.attack.as_ref().filter(|run| !run.is_playing())?.report.as_ref()
+    }
+
+    #[cfg(test)]
+    pub(crate) fn shown_attack(&self) -> Option<&Attack> {
+        let Phase::Playing { attack, .. } = &self.attack.as_ref()?.phase else { return None };
+        Some(attack)
     }
 
     pub(crate) fn awaits_attacker(&self) -> bool {

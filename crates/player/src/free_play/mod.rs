@@ -36,6 +36,7 @@ use crate::story::{Caption, takeover_time};
 use crate::table::Table;
 use crate::timeline::{JUMPS_LIMIT, Timeline};
 use crate::undo::{RedoStack, UndoStack};
+use crate::verdicts::Verdicts;
 
 /// What is on the screen. It is for drawing, and no decision may read it before [`FreePlay::catch_up`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,6 +78,8 @@ pub(crate) struct FreePlay {
     trial_run: Option<TrialRun>,
     attack: Option<AttackRun>,
     later: Option<LaterSteps>,
+    /// There are none until the later steps have arrived.
+    verdicts: Verdicts,
     needs_save: bool,
     /// The length of the run when it was last shortened, or could not be.
     events_at_last_try: usize,
@@ -103,6 +106,7 @@ impl FreePlay {
             trial_run: None,
             attack: None,
             later: None,
+            verdicts: Verdicts::default(),
             needs_save: false,
             events_at_last_try: 0,
         };
@@ -221,6 +225,11 @@ impl FreePlay {
     /// Sends two writes at once, so that the second has to wait.
     pub(crate) fn write_twice(&mut self, file: &str) -> Result<(), String> {
         self.apply(self.session_at_playhead()?, guide::sample::two_writes(file).into()).map(drop)
+    }
+
+    /// Carries out commands as one action.
+    pub(crate) fn give_all(&mut self, commands: Vec<Command>) -> Result<(), String> {
+        self.apply(self.session_at_playhead()?, commands).map(drop)
     }
 
     /// Takes a snapshot in the session that [`backup::prepared`] has returned.
@@ -342,11 +351,16 @@ impl FreePlay {
         let session = &self.session;
         let view = view_without_traffic(session);
         let board = Board::of(session, &view);
+        if let Some(later) = self.later {
+            self.verdicts = (later.update_verdicts)(&self.verdicts, session, &view);
+        }
         let attack = self.attack.as_ref().filter(|attack| attack.is_shown());
         let claims = match (attack, &self.trial_run) {
             (Some(attack), _) => attack.claims(),
             (None, Some(run)) => vec![run.claim()],
-            (None, None) => headline(claims(session, &view, &board), self.progress.guide.topic, session, &board),
+            (None, None) => {
+                headline(claims(session, &view, &board, &self.verdicts), self.progress.guide.topic, session, &board)
+            }
         };
         let caption = claim::caption(&claims);
         // A caption that held up the stream would make the visitors' waits look longer than they are.
@@ -366,15 +380,7 @@ impl FreePlay {
         let Progress { guide, loss, rescue } = &mut self.progress;
         let is_lost = |loss: &&Rescue| board.row(&loss.file).is_some_and(|row| row.status == Status::Lost);
         let loss = loss.as_ref().filter(is_lost).filter(|_| !self.undo.is_empty());
-        let earlier = self.picture.table.monitor.as_ref().filter(|_| !is_jump);
-        let monitor = self.later.and_then(|later| {
-            let monitor = (later.monitor)(session, &board)?;
-            Some(if attack.is_some() {
-                monitor
-            } else {
-                (later.add_verdicts)(monitor, session, &board, is_at_rest, earlier)
-            })
-        });
+        let monitor = self.later.and_then(|later| (later.monitor)(session, &board, &self.verdicts));
         let situation = Situation {
             loss,
             rescue: rescue.as_ref(),
@@ -405,7 +411,7 @@ impl FreePlay {
             table.show_trials(run.shown());
         }
         if let Some(attack) = attack {
-            attack.show_in(&mut table, self.later);
+            attack.show_in(&mut table, &self.picture.table, self.later);
         }
         let picture = Picture { claims, table, topic: guide.topic, shown_topic, is_at_rest };
         std::mem::replace(&mut self.picture, picture) != self.picture

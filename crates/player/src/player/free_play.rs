@@ -121,6 +121,7 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
     }
     match step {
         Step::Give(command) => act(free_play, Action::Give(command)),
+        Step::GiveAll(commands) => free_play.give_all(commands).map(|()| Response::Acted),
         Step::WriteTwice(file) => free_play.write_twice(&file).map(|()| Response::Acted),
         Step::Rescue(rescue) => undo(free_play, Some(rescue)),
         Step::UndoKill if free_play.is_last_action_captioned() => undo(free_play, None),

@@ -20,6 +20,7 @@ use crate::story::{Beat, Caption, Narrator, Topic, caption};
 use crate::tally::{Tally, tally};
 use crate::timeline::{JUMPS_LIMIT, Timeline, planned_end};
 use crate::undo::{RedoStack, UndoStack};
+use crate::verdicts::Verdicts;
 
 /// A caption of a kind that was shown before stays for half its reading time, but at least this long.
 const REPEATED_MS: f64 = 1_500.0;
@@ -75,6 +76,7 @@ pub struct Run {
     session: Session,
     narrator: Narrator,
     view: View,
+    verdicts: Verdicts,
     shown: Shown,
     /// The messages that are drawn.
     messages: Vec<MessageView>,
@@ -150,6 +152,7 @@ impl Run {
             table_details: TableDetails::default(),
             glance_ms: 0.0,
             judge: None,
+            verdicts: Verdicts::default(),
             detail: Detail::default(),
             highlight: None,
             target: None,
@@ -358,6 +361,10 @@ impl Run {
         !self.undone.is_empty()
     }
 
+    pub(crate) fn verdicts(&self) -> &Verdicts {
+        &self.verdicts
+    }
+
     pub(crate) fn timeline(&self) -> Timeline<'_> {
         Timeline { session: &self.session, horizon: self.horizon }
     }
@@ -370,6 +377,7 @@ impl Run {
 
     fn refresh_view(&mut self) {
         self.view = self.session.view();
+        self.verdicts = self.verdicts.updated(&self.session, &self.view);
         let session = &self.session;
         let view = &self.view;
         let detail = Detail::for_story(session);
@@ -413,7 +421,7 @@ impl Run {
                 Beat::Opening if self.has_left_story => &Beat::Summary,
                 beat => beat,
             };
-            self.narrator.with_texts(caption(beat, &self.session, &self.view), &self.session)
+            self.narrator.with_texts(caption(beat, &self.session, &self.view, &self.verdicts), &self.session)
         });
         if caption != self.caption {
             self.written_ms = 0.0;

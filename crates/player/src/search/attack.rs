@@ -10,11 +10,11 @@ use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_session::analysis::write_probe::refuses_writes;
 use replicarium_session::analysis::{
-    Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult, SearchSettings, ServiceRemedy,
+    Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult, SearchSettings,
 };
 
 use super::cost;
-use super::replay::{Replay, commands_of};
+use super::replay::{Aftermath, Replay, commands_of};
 use super::report::Report;
 use super::verdict;
 use crate::action::SERVERS_LIMIT;
@@ -45,6 +45,7 @@ pub(crate) struct Attack {
     /// There is at least one.
     pub(crate) steps: Vec<AttackStep>,
     pub(crate) losses: Vec<Loss>,
+    pub(crate) aftermath: Option<Aftermath>,
 }
 
 impl Attack {
@@ -107,8 +108,11 @@ enum Phase {
     Killing(VecDeque<Vec<ServerId>>),
     Searching(Box<Search>),
     Repeating(Vec<TimedCommand>),
-    Fixing(Box<RemedySearch>),
-    FixingService(String, Vec<TimedCommand>),
+    /// The service is named if the attack loses no write.
+    Fixing {
+        fixes: Box<RemedySearch>,
+        service: Option<String>,
+    },
     Ended,
 }
 
@@ -150,14 +154,13 @@ impl Attacker for Work {
                 let replay = Replay::of(&commands, &self.session);
                 if replay.is_complete { self.found(commands, replay, None) } else { refusal(OTHER_CLUSTER.to_owned()) }
             }
-            Phase::Fixing(mut fixes) => match fixes.go_on(has_time) {
+            Phase::Fixing { mut fixes, service } => match fixes.go_on(has_time) {
                 Some(_) => {
-                    self.phase = Phase::Fixing(fixes);
+                    self.phase = Phase::Fixing { fixes, service };
                     waiting
                 }
-                None => Finding::Fix(fixes.remedy().map(|remedy| self.tested_fix(remedy))),
+                None => Finding::Fix(fixes.remedy().map(|remedy| self.tested_fix(remedy, service.as_deref()))),
             },
-            Phase::FixingService(service, attack) => Finding::Fix(self.fix_service(&service, attack)),
             Phase::Ended => return None,
         })
     }
@@ -170,42 +173,33 @@ fn refusal(sentence: String) -> Finding {
 }
 
 impl Work {
-    fn fix(&self, description: &str, commands: &[Command]) -> Fix {
-        Fix {
-            description: description.to_owned(),
-            commands: commands.to_vec(),
-            cost: cost::of_fix(&self.session, commands),
-        }
-    }
-
-    fn tested_fix(&self, remedy: &SearchRemedy) -> (Fix, String) {
-        let fix = self.fix(remedy.instruction(), remedy.commands());
-        let runs = counted(remedy.coverage.schedules, "other run");
-        let file = listed(&remedy.coverage.files.iter().map(|file| short_name(file)).collect::<Vec<_>>());
-        let tested = format!(
-            "The fix is to {}. With it, the same attack loses nothing, and {file} lost no write in {runs}.",
-            fix.description
-        );
+    /// The fix, and how it was tested.
+    fn tested_fix(&self, remedy: &SearchRemedy, service: Option<&str>) -> (Fix, String) {
+        let fix = Fix {
+            description: remedy.instruction().to_owned(),
+            commands: remedy.commands().to_vec(),
+            cost: cost::of_fix(&self.session, remedy.commands()),
+        };
+        let result = if let Some(service) = service {
+            format!(
+                "every visitor of {} gets a page after the same attack, and after any one kill. {NOT_TRIED}",
+                noun(service)
+            )
+        } else {
+            let runs = counted(remedy.coverage.schedules, "other run");
+            let file = listed(&remedy.coverage.files.iter().map(|file| short_name(file)).collect::<Vec<_>>());
+            format!("the same attack loses nothing, and {file} lost no write in {runs}.")
+        };
+        let tested = format!("The fix is to {}. With it, {result}", fix.description);
         (fix, tested)
     }
 
-    fn fix_service(&self, service: &str, attack: Vec<TimedCommand>) -> Option<(Fix, String)> {
-        let remedy = ServiceRemedy::find(&self.session, service, attack, SERVERS_LIMIT)?;
-        let fix = self.fix(&remedy.instruction, &remedy.commands);
-        let tested = format!(
-            "The fix is to {}. With it, {} survives the same attack, and any one kill. {NOT_TRIED}",
-            fix.description,
-            noun(service)
-        );
-        Some((fix, tested))
-    }
-
-    /// What the kills have shown about the services, if none has stopped one.
+    /// What the kills have shown about the services, if none has stopped or overloaded one.
     fn services_sentence(&self) -> String {
         let world = self.session.world();
         match world.service_names().map(noun).collect::<Vec<_>>()[..] {
             [] => String::new(),
-            ref names => format!(" Those kills alone don't stop {}. {NOT_TRIED}", listed(names)),
+            ref names => format!(" Those kills alone neither stop nor overload {}. {NOT_TRIED}", listed(names)),
         }
     }
 
@@ -237,6 +231,7 @@ impl Work {
         };
         Some(self.found(commands, replay, Some(report)))
     }
+
     fn begin_search(&mut self) -> Result<(), String> {
         let board = Board::now(&self.session);
         let is_intact =
@@ -279,7 +274,7 @@ impl Work {
     fn found(
         &mut self,
         commands: Vec<TimedCommand>,
-        Replay { steps, losses, .. }: Replay,
+        Replay { steps, losses, aftermath, .. }: Replay,
         report: Option<Report>,
     ) -> Finding {
         if !losses.is_empty() {
@@ -288,11 +283,13 @@ impl Work {
             settings.schedules = (settings.schedules / CONFIRMING_DIVISOR).max(1);
             let fixes =
                 RemedySearch::in_running_cluster(&self.session, commands.clone(), files, settings, SERVERS_LIMIT);
-            self.phase = fixes.map_or(Phase::Ended, |fixes| Phase::Fixing(Box::new(fixes)));
+            self.phase = fixes.map_or(Phase::Ended, |fixes| Phase::Fixing { fixes: Box::new(fixes), service: None });
         } else if let Some(stoppage) = steps.last().and_then(|last| last.trial.stoppage.as_ref()) {
-            self.phase = Phase::FixingService(stoppage.service.clone(), commands.clone());
+            let fixes =
+                RemedySearch::for_running_service(&self.session, commands.clone(), &stoppage.service, SERVERS_LIMIT);
+            self.phase = Phase::Fixing { fixes: Box::new(fixes), service: Some(stoppage.service.clone()) };
         }
-        Finding::Attack(Attack { commands, steps, losses }, report)
+        Finding::Attack(Attack { commands, steps, losses, aftermath }, report)
     }
 }
 

@@ -4,7 +4,7 @@ pub(crate) mod attack;
 pub(crate) mod cost;
 pub(crate) mod form;
 pub(crate) mod game;
-mod replay;
+pub(crate) mod replay;
 pub(crate) mod report;
 mod rerun;
 #[cfg(test)]

@@ -13,24 +13,51 @@ use replicarium_stage::scene::short_text;
 use replicarium_stage::words::shortened;
 
 use crate::board::Board;
+use crate::board::monitor::Monitor;
 use crate::board::row::{CellState, Row};
+use crate::board::service::Service;
 use crate::board::trial::{AttackStep, Loss, Stoppage, Trial};
 use crate::story::short_name;
+use crate::verdicts::Verdicts;
 
 /// The time after the last command in which a loss would have shown.
 const SETTLING: Span = Span::from_millis(3_000);
+/// After this time the queues are full, and no killed instance has been replaced yet.
+const FELT: Span = Span::from_millis(1_000);
 const TEXT_CHARACTERS: usize = 28;
 
 /// The commands that a search has added to a run. Their times are counted from its present.
+///
+/// The visitors keep coming during an attack, even if the search had no need of them.
 pub(super) fn commands_of(found: &Counterexample, session: &Session) -> Vec<TimedCommand> {
     let clock = session.now().since(session.start());
     let added = found.scenario.plan.iter().skip(session.command_history().len());
-    added.map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(Time::ZERO + clock), ..timed.clone() }).collect()
+    let attack = added.filter(|timed| !matches!(timed.command, Command::SetTraffic { .. }));
+    attack.map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(Time::ZERO + clock), ..timed.clone() }).collect()
+}
+
+/// The services and their visitors after an attack that has stopped or overloaded one.
+#[derive(Clone, Debug)]
+pub(crate) struct Aftermath {
+    pub(crate) services: Vec<Service>,
+    pub(crate) monitor: Monitor,
+}
+
+impl Aftermath {
+    fn of(attacked: &Session) -> Option<Self> {
+        let mut session = attacked.clone();
+        session.advance(session.now() + FELT);
+        let view = session.view();
+        let board = Board::of(&session, &view);
+        let monitor = Monitor::of(&session, &board, &Verdicts::of(&session, &view))?;
+        Some(Self { services: board.services, monitor })
+    }
 }
 
 pub(super) struct Replay {
     pub(super) steps: Vec<AttackStep>,
     pub(super) losses: Vec<Loss>,
+    pub(super) aftermath: Option<Aftermath>,
     /// Whether the cluster has accepted every command. If not, a survival proves nothing.
     pub(super) is_complete: bool,
 }
@@ -39,7 +66,7 @@ impl Replay {
     pub(super) fn of(commands: &[TimedCommand], real: &Session) -> Self {
         let board = Board::now(real);
         let mut session = real.clone();
-        let mut replay = Self { steps: Vec::new(), losses: Vec::new(), is_complete: true };
+        let mut replay = Self { steps: Vec::new(), losses: Vec::new(), aftermath: None, is_complete: true };
         let mut trial = Trial::default();
         let mut rows = board.rows.clone();
         let mut writes = Vec::new();
@@ -53,7 +80,10 @@ impl Replay {
             writes.push(operation.filter(|_| matches!(*timed.command.plain(), Command::Write { .. })));
             note_fault(&mut trial, &timed.command);
             if index + 1 == commands.len() {
-                trial.stoppage = stoppage(real, &session);
+                trial.stoppage = stoppage(&session);
+                if trial.stoppage.is_some() {
+                    replay.aftermath = Aftermath::of(&session);
+                }
             }
             let end = commands.get(index + 1).map_or(timed.at + SETTLING, |next| next.at);
             session.advance(real.now() + end.since(Time::ZERO));
@@ -105,13 +135,14 @@ impl Replay {
     }
 }
 
-/// A service that is worse off after the attack than before it.
-fn stoppage(real: &Session, after: &Session) -> Option<Stoppage> {
-    after.world().service_names().find_map(|name| {
-        let verdict = |session: &Session| session.world().lasting_service_trouble(name).map(|trouble| trouble.verdict);
-        let now = verdict(after).filter(|now| Some(*now) > verdict(real))?;
-        Some(Stoppage { service: name.to_owned(), is_overload: now == ServiceVerdict::Overloaded })
-    })
+/// The service that is worst off once a failover has had its time. None if all visitors get their pages.
+fn stoppage(attacked: &Session) -> Option<Stoppage> {
+    let world = attacked.world();
+    let stoppages = world.service_names().filter_map(|name| {
+        let is_overload = world.lasting_service_trouble(name)?.verdict == ServiceVerdict::Overloaded;
+        Some(Stoppage { service: name.to_owned(), is_overload })
+    });
+    stoppages.min_by_key(|stoppage| stoppage.is_overload)
 }
 
 /// The search writes texts, which say nothing about a picture.

@@ -5,6 +5,7 @@ use std::fmt;
 use replicarium_engine::check;
 use replicarium_engine::replication::{Epoch, Version};
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId};
+use replicarium_engine::world::ledger::ServiceVerdict;
 
 use super::words::list;
 
@@ -105,6 +106,9 @@ pub enum Claim {
     NotElected { server: ServerId, group: GroupId },
     /// This server has refused this candidate its vote.
     RefusedVote { voter: ServerId, candidate: ServerId },
+
+    /// This service is down or overloaded. Without a trouble, it is neither.
+    Service { name: String, trouble: Option<ServiceVerdict> },
 }
 
 impl fmt::Display for Claim {

@@ -11,11 +11,12 @@ use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
 use super::vocabulary::Vocabulary;
 use super::words::{adjustable_name, client_subject, first_sentence, in_plain_words, list, short_name, with_names};
-use super::{Caption, Claim, Tone, answers, consensus, quorums, shards, sites};
+use super::{Caption, Claim, Tone, answers, consensus, quorums, services, shards, sites};
 use crate::action::is_service;
+use crate::verdicts::Verdicts;
 
 /// The caption for a beat of a run that is now as `view` shows it.
-pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
+pub(crate) fn caption(beat: &Beat, session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
     let focus = Focus::of(session);
     let view = &*focus::focused(view, focus);
     let group = focus::consensus_view(session, focus);
@@ -30,9 +31,12 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
     };
     // Services have a primary whatever protocol keeps the files.
     let roles = protocol.roles().unwrap_or(Roles::PRIMARY);
-    let mut writer = Writer { session, view, focus, vocabulary, roles, has_elections: group.is_some(), caption };
+    let mut writer =
+        Writer { session, view, verdicts, focus, vocabulary, roles, has_elections: group.is_some(), caption };
     if !is_written {
         writer.beat(beat);
+    } else if matches!(beat, Beat::Summary | Beat::Failure(..)) {
+        services::write(&mut writer.caption, verdicts);
     }
     match (beat, group) {
         (Beat::Summary | Beat::Failure(..), Some(group)) => consensus::leadership(&mut writer.caption, &group, session),
@@ -57,6 +61,7 @@ pub(super) fn named(mut caption: Caption, session: &Session, view: &View) -> Cap
 struct Writer<'a> {
     session: &'a Session,
     view: &'a View,
+    verdicts: &'a Verdicts,
     focus: Option<Focus>,
     vocabulary: Vocabulary,
     roles: Roles,
@@ -90,12 +95,13 @@ impl Writer<'_> {
         client_subject(node, self.view)
     }
 
-    /// What is left of an erasure-coded file, or else what `of_copies` says.
+    /// What is left of an erasure-coded file, or else what `of_copies` says. The services follow.
     fn survival(&mut self, of_copies: fn(&mut Caption, &Session, &View)) {
         let is_split = self.session.description().splits_files();
         if !(is_split && shards::survival(&mut self.caption, self.session, self.view)) {
             of_copies(&mut self.caption, self.session, self.view);
         }
+        services::write(&mut self.caption, self.verdicts);
     }
 
     fn losses(&mut self) {

@@ -1,16 +1,14 @@
-//! The sentences about what is left of the files and services. They come from the ledger as it is now.
+//! The sentences about what is left of the files. They come from the ledger as it is now.
 
 use replicarium_engine::check::{self, CopyHealth, LostWrite};
-use replicarium_engine::sim::{FileId, NodeId, ServerId};
+use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Duty, EventKind, OperationKind, ServerStatus, ServerView, View};
+use replicarium_engine::world::{EventKind, OperationKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 use replicarium_stage::scene::loss;
-use replicarium_stage::scene::partition::{CUT_OFF, partitions};
 
 use super::words::{list, short_name};
 use super::{Caption, Claim, Tone, takeover_time, write_names};
-use crate::website::WEBSITE;
 
 /// After more letters than this, a caption has no room for both a loss and its reason.
 const SHORT_SENTENCE: usize = 45;
@@ -54,7 +52,6 @@ pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
     }
     without_running_copies(caption, session, &stranded);
     losses(caption, session, view, true);
-    services(caption, view);
 }
 
 /// Describes the files that only data in transit can still save, and returns the others.
@@ -241,11 +238,10 @@ pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
     without_running_copies(caption, session, &with_copies(0, 0));
     unavailable(caption, session, &blocked);
     losses(caption, session, view, false);
-    services(caption, view);
     if view.servers.iter().all(|server| server.status != ServerStatus::Up) {
         caption.claims.extend(view.servers.iter().map(|server| Claim::Running { server: server.id, is_up: false }));
         caption.say("No server is running.");
-    } else if caption.parts.is_empty()
+    } else if (caption.parts.is_empty() && view.services.is_empty())
         || takeover_time(session).is_some() && view.ledger.rows.iter().any(|row| row.verdict == Verdict::Pending)
     {
         nothing_acknowledged(caption, view);
@@ -294,28 +290,5 @@ fn nothing_acknowledged(caption: &mut Caption, view: &View) {
     } else {
         caption.claim(Claim::Unacknowledged(row.file));
         caption.say(&format!("A server has stored {name}, but the write was not acknowledged."));
-    }
-}
-
-fn services(caption: &mut Caption, view: &View) {
-    let Some(service) = view.services.first() else { return };
-    let walls = partitions(view).into_iter().filter(|partition| partition.effect == CUT_OFF);
-    let cut_off: Vec<NodeId> = walls.flat_map(|partition| partition.side).collect();
-    let on_duty = |duty: Duty| -> Vec<ServerId> {
-        let servers = service.instances.iter().filter(|instance| instance.duty == duty).map(|instance| instance.server);
-        servers.filter(|server| !cut_off.contains(&NodeId::from(*server))).collect()
-    };
-    let subject = if service.name == WEBSITE { "The website" } else { "The service" };
-    let active = on_duty(Duty::Serves);
-    let standby = on_duty(Duty::StandsBy);
-    if active.is_empty() {
-        caption.sentence(Tone::Bad, &format!("{subject} is down."));
-    } else {
-        // That is no verdict, since it may be overloaded or lack its file.
-        caption.say(&format!("{subject} runs on {}.", list(&active, 3, "servers")));
-    }
-    if !standby.is_empty() {
-        let verb = if standby.len() == 1 { "is" } else { "are" };
-        caption.say(&format!("{} {verb} on standby.", list(&standby, 3, "servers")));
     }
 }

@@ -6,6 +6,7 @@ use replicarium_session::Session;
 use crate::advice::{Advice, Rescue, Situation, Step, hint};
 use crate::board::Board;
 use crate::board::claim::{Claim, ClusterFact};
+use crate::board::monitor::Monitor;
 use crate::board::origin::given;
 use crate::board::row::{CellState, Row, Status};
 use crate::story::short_name;
@@ -20,23 +21,33 @@ pub struct UndoState {
     pub rescue: Option<Rescue>,
 }
 
-pub(super) fn of(session: &Session, view: &View, board: &Board, undo: &UndoState, is_as_on_front_page: bool) -> Advice {
+pub(super) fn of(
+    session: &Session,
+    view: &View,
+    board: &Board,
+    monitor: Option<&Monitor>,
+    undo: &UndoState,
+    is_as_on_front_page: bool,
+) -> Advice {
     let loss = last_loss(session, board).filter(|_| undo.undoes_kill);
     let situation = Situation {
         loss: loss.as_ref(),
         rescue: undo.rescue.as_ref(),
+        monitor,
         ..Situation::of(session, view, board, is_at_rest(session, view))
     };
     let advice = if situation.is_replay() {
         Advice::with_step("This is a replay. An action now starts a new branch.", "Back to now", Step::BackToNow)
     } else if is_as_on_front_page {
-        situation.advice(|| None)
+        situation.advice(|| situation.end_trouble())
     } else if session.world().is_restoring() {
         during_restore(&situation)
     } else {
         // An outage comes first, since a restore or a new copy would have to wait for its end.
         let is_available = board.files().all(|row| row.status != Status::Unavailable);
-        situation.recovery().filter(|_| is_available).unwrap_or_else(|| hint::beside_table(session, view, board))
+        let recovery = situation.recovery().filter(|_| is_available);
+        let for_service = || situation.end_trouble().filter(|advice| advice.offer.is_some());
+        recovery.or_else(for_service).unwrap_or_else(|| hint::beside_table(session, view, board))
     };
     Advice { meant: None, ..advice }
 }
@@ -65,11 +76,7 @@ fn last_loss(session: &Session, board: &Board) -> Option<Rescue> {
 }
 
 /// Whether the cluster has had the time to do all that it does by itself.
-pub(super) fn is_at_rest(session: &Session, view: &View) -> bool {
-    is_long_after_action(session) && view.operations.iter().all(|operation| operation.ended.is_some())
-}
-
-pub(super) fn is_long_after_action(session: &Session) -> bool {
+fn is_at_rest(session: &Session, view: &View) -> bool {
     let last_action = session.commands()[..session.given()].last().map_or(session.start(), |timed| timed.at);
-    session.now() >= last_action + AFTER_ACTION
+    session.now() >= last_action + AFTER_ACTION && view.operations.iter().all(|operation| operation.ended.is_some())
 }

@@ -8,14 +8,15 @@ use crate::board::Board;
 use crate::board::column::ServerState;
 use crate::board::origin::{given, has_workload};
 use crate::story::{self, Beat, Caption, Tone, Topic, list, short_name};
+use crate::verdicts::Verdicts;
 
-pub(super) fn of(session: &Session, view: &View, board: &Board) -> Caption {
+pub(super) fn of(session: &Session, view: &View, board: &Board, verdicts: &Verdicts) -> Caption {
     let sentences = last_request(session, view).map_or_else(|| faults(view, board), |sentence| vec![sentence]);
     let mut caption = Caption::plain(Topic::Summary, &session.named(sentences.join(" ")));
     if !sentences.is_empty() {
         caption.parts.push((Tone::Plain, " ".to_owned()));
     }
-    caption.parts.extend(story::caption(&Beat::Summary, session, view).parts);
+    caption.parts.extend(story::caption(&Beat::Summary, session, view, verdicts).parts);
     caption
 }
 

@@ -33,6 +33,7 @@ use crate::board::wait::Wait;
 use crate::board::{Board, claim, view_without_traffic};
 use crate::run::Run;
 use crate::story::Caption;
+use crate::verdicts::Verdicts;
 
 /// The table has room for so many servers.
 pub const SERVERS_LIMIT: usize = 12;
@@ -166,24 +167,26 @@ impl Overview {
     /// The present moment of a run.
     #[must_use]
     pub fn of(session: &Session) -> Self {
-        Self::with_undo(session, &UndoState::default())
+        Self::with(session, &Verdicts::default(), &UndoState::default())
     }
 
-    /// The same, with the advice that needs *Undo*.
+    /// The same, with the advice that needs *Undo*. It keeps the `earlier` verdicts if they still hold.
     #[must_use]
-    pub fn with_undo(session: &Session, undo: &UndoState) -> Self {
+    pub fn with(session: &Session, earlier: &Verdicts, undo: &UndoState) -> Self {
         let view = view_without_traffic(session);
+        let verdicts = earlier.updated(session, &view);
         let messages = drawn(&view.messages).cloned().collect();
         let is_as_on_front_page = is_as_on_front_page(session);
         let board = if is_as_on_front_page { Board::of(session, &view) } else { board::of(session, &view) };
         let caption = if is_as_on_front_page {
-            claim::caption(&claims(session, &view, &board))
+            claim::caption(&claims(session, &view, &board, &verdicts))
         } else {
-            caption::of(session, &view, &board)
+            caption::of(session, &view, &board, &verdicts)
         };
-        let advice = advice::of(session, &view, &board, undo, is_as_on_front_page);
+        let monitor = Monitor::of(session, &board, &verdicts);
+        let advice = advice::of(session, &view, &board, monitor.as_ref(), undo, is_as_on_front_page);
         let mut table = Table::new(session, &view, board, advice, messages);
-        table.monitor = Monitor::of(session, &table.board);
+        table.monitor = monitor;
         if table.monitor.is_some() {
             // With each message of the traffic, the table is out of date.
             table.messages = drawn(&session.messages()).cloned().collect();
@@ -193,35 +196,25 @@ impl Overview {
         Self { caption, table }
     }
 
-    /// Adds the marks of its services' single points of failure. They take trials, so pass the last overview of this run
-    /// as `earlier`, if only time has passed.
+    /// The same without the advice and the marks, which could give an exercise's answer away.
     #[must_use]
-    pub fn with_marks(mut self, session: &Session, earlier: Option<&Self>) -> Self {
-        let Some(monitor) = self.table.monitor.take() else { return self };
-        let earlier = earlier.and_then(|earlier| earlier.table.monitor.as_ref());
-        let mut board = self.table.board.clone();
-        let is_at_rest = if has_workload(session) {
-            // Its writes keep changing the rows, but not where their copies are.
-            board.rows.clear();
-            advice::is_long_after_action(session)
-        } else {
-            advice::is_at_rest(session, &view_without_traffic(session))
-        };
-        self.table.monitor = Some(monitor.with_verdicts(session, &board, is_at_rest, earlier));
-        self
+    pub fn of_exercise(session: &Session, earlier: &Verdicts) -> Self {
+        let mut overview = Self::with(session, earlier, &UndoState::default());
+        overview.table.advice = Advice::default();
+        overview.table.monitor = overview.table.monitor.map(Monitor::without_marks);
+        overview
     }
 
-    /// The same without the advice, which could give an exercise's answer away.
+    /// The verdicts on its services, if it has any.
     #[must_use]
-    pub fn of_exercise(session: &Session) -> Self {
-        let mut overview = Self::of(session);
-        overview.table.advice = Advice::default();
-        overview
+    pub fn verdicts(&self) -> Option<&Verdicts> {
+        self.table.monitor.as_ref().map(|monitor| &monitor.verdicts)
     }
 
     /// Like its stage, a story's table shows zones only if they matter.
     pub(crate) fn of_story(run: &Run) -> Self {
-        let mut overview = Self::of(run.session());
+        let mut overview = Self::with(run.session(), run.verdicts(), &UndoState::default());
+        overview.table.monitor = overview.table.monitor.map(Monitor::without_marks);
         for column in &mut overview.table.board.columns {
             column.zone.take_if(|_| !run.scene().detail.zones);
         }

@@ -274,9 +274,11 @@ fn a_website_beside_a_workload_is_marked_and_is_down_once_it_is_cut_off() {
     let mut session = Session::new(Scenario::by_slug("at-work").unwrap(), 61);
     let add = Overview::of(&session).table.board.new_website().unwrap();
     give(&mut session, add);
-    let overview = Overview::of(&session).with_marks(&session, None);
+    let overview = Overview::of(&session);
     let server = overview.table.board.services[0].servers(crate::board::service::InstanceState::Active)[0];
     assert!(overview.table.monitor.unwrap().mark(server).is_some());
     session.apply(Command::Partition { side: vec![server.into()], direction: Direction::Both }).unwrap();
-    assert!(Overview::of(&session).caption.text().contains("The website is down."));
+    assert!(
+        Overview::of(&session).caption.text().contains(&format!("down for its visitors, who can't reach {server}."))
+    );
 }

@@ -6,6 +6,7 @@ use replicarium_scenario::{Scenario, command_from_line};
 use replicarium_session::Session;
 
 use crate::hint::{Hint, hint};
+use crate::verdicts::Verdicts;
 
 const ACTIONS: [&str; 13] = [
     "kill S1",
@@ -26,7 +27,7 @@ const ACTIONS: [&str; 13] = [
 /// The hint of a settled session, if it is wrong.
 fn mistake(session: &Session) -> Option<String> {
     let view = session.view();
-    let Hint { text, button } = hint(session, &view);
+    let Hint { text, button } = hint(session, &view, &Verdicts::of(session, &view));
     let is_whole = view.servers.iter().all(|server| server.status == ServerStatus::Up);
     let is_right = match button {
         Some((_, command)) => {

@@ -18,6 +18,8 @@ use crate::view::verbatim::verbatim;
 pub enum Offered {
     /// Applies a command.
     Give(Command),
+    /// Applies commands as one action.
+    GiveAll(Vec<Command>),
     /// Makes or restores a backup.
     Backup(BackupTask),
     /// Undoes the kill that has lost a file.
@@ -44,6 +46,7 @@ pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
     let follow = handlers.follow.clone();
     let follow = Callback::from(move |step| match step {
         Step::Give(command) => follow.emit(Offered::Give(command)),
+        Step::GiveAll(commands) => follow.emit(Offered::GiveAll(commands)),
         Step::BackUp => follow.emit(Offered::Backup(BackupTask::BackUp)),
         Step::Restore(file) => follow.emit(Offered::Backup(BackupTask::Restore(Some(file)))),
         Step::Rescue(rescue) => follow.emit(Offered::Rescue(rescue)),

@@ -24,11 +24,11 @@ pub use compare::{
     Comparison, Contender, Contrast, Favours, FirstDifference, Happening, Judgement, Landmark, Measure, Mood,
     OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
 };
-pub use remedy::{RemedyChange, ServiceRemedy, SettingValue};
+pub use remedy::{RemedyChange, SettingValue};
 pub use search::{
     Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure,
     DatabaseRemedy, DatabaseRow, DatabaseSearch, RemedySearch, Search, SearchError, SearchFault, SearchGoal,
-    SearchRemedy, SearchResult, SearchSettings, WriteOutage,
+    SearchRemedy, SearchResult, SearchSettings, ServiceRemedy, WriteOutage,
 };
 pub use trouble::Trouble;
 pub use why::{

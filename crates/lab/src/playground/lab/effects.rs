@@ -43,7 +43,6 @@ impl Lab {
             Effect::CommandsApplied(operations) => {
                 self.playback.show_commands(!operations.is_empty(), out);
                 self.monitor.watch(operations);
-                self.cluster.forget_marks();
             }
             Effect::TrackScanned(track) => self.monitor.set_track(&track),
 
@@ -108,7 +107,6 @@ impl Lab {
         self.dialogs.run_replaced();
         self.analyses.forget_audit();
         self.cluster.close_menu();
-        self.cluster.forget_marks();
         self.sidebar.inspect(None);
         self.engine_notice.refresh(session, self.course.submission());
         self.runs.changed(out);

@@ -36,8 +36,6 @@ pub(crate) struct ClusterView {
     table: Option<Shared<Overview>>,
     /// The newest view when the table was made.
     table_source: Option<Shared<world::View>>,
-    /// The number of incidents when it was made; none if the run has changed since.
-    table_incidents: Option<usize>,
     table_root: NodeRef,
     undo: UndoState,
 }
@@ -63,10 +61,6 @@ impl ClusterView {
         self.undo.undoes_kill = undoes_kill;
     }
 
-    pub(crate) fn forget_marks(&mut self) {
-        self.table_incidents = None;
-    }
-
     pub(crate) fn forget_rescue(&mut self) {
         self.undo.rescue = None;
     }
@@ -74,6 +68,7 @@ impl ClusterView {
     pub(crate) fn follow(&mut self, offered: Offered, session: &Session, out: &mut Effects) {
         let act = match offered {
             Offered::Give(command) => Act::Apply(command),
+            Offered::GiveAll(commands) => Act::ApplyAll(commands, "add capacity".to_owned()),
             Offered::Backup(task) => Act::Backup(task),
             Offered::Rescue(rescue) => {
                 self.undo.rescue = Some(rescue);
@@ -146,14 +141,14 @@ impl ClusterView {
         {
             return false;
         }
-        self.table_source = Some(snapshot.live.clone());
-        let incidents = session.events().incidents().len();
-        let has_only_time_passed = self.table_incidents.replace(incidents) == Some(incidents);
+        // Between two views, the table's own verdicts are the newest.
+        let is_same_view = self.table_source.replace(snapshot.live.clone()).as_ref() == Some(&snapshot.live);
+        let own = self.table.as_deref().and_then(Overview::verdicts).filter(|_| is_same_view);
+        let earlier = own.unwrap_or(&snapshot.verdicts);
         let overview = if is_exercise {
-            Overview::of_exercise(session)
+            Overview::of_exercise(session, earlier)
         } else {
-            let earlier = self.table.as_deref().filter(|_| has_only_time_passed);
-            Overview::with_undo(session, &self.undo).with_marks(session, earlier)
+            Overview::with(session, earlier, &self.undo)
         };
         let has_changed = self.table.as_deref() != Some(&overview);
         if has_changed {

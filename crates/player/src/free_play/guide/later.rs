@@ -10,14 +10,15 @@ use crate::board::monitor::Monitor;
 use crate::board::origin::given;
 use crate::board::request::ADD_SERVER;
 use crate::board::row::{Cell, CellState, Flaw, Row};
+use crate::verdicts::Verdicts;
 
 pub(crate) const STEPS: LaterSteps = LaterSteps {
     prompt,
     is_done,
     shows_problem: website::shows_problem,
     advice: |now| without_acks::advice(now).or_else(|| now.service_advice()),
+    update_verdicts: Verdicts::updated,
     monitor: Monitor::of,
-    add_verdicts: Monitor::with_verdicts,
 };
 
 fn is_done(guide: &Guide, now: &Situation<'_>) -> bool {

@@ -10,6 +10,7 @@ mod website;
 mod without_acks;
 
 use replicarium_engine::world::Command;
+use replicarium_engine::world::View;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,7 @@ use crate::board::monitor::Monitor;
 use crate::board::origin::is_website;
 use crate::board::row::{Row, Status};
 use crate::story::short_name;
+use crate::verdicts::Verdicts;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Topic {
@@ -109,8 +111,8 @@ pub(crate) struct LaterSteps {
     shows_problem: fn(WebsiteStep, &Situation<'_>) -> bool,
     /// The advice about services and settings, while no guide is shown.
     pub(super) advice: fn(&Situation<'_>) -> Option<Advice>,
-    pub(super) monitor: fn(&Session, &Board) -> Option<Monitor>,
-    pub(super) add_verdicts: fn(Monitor, &Session, &Board, bool, Option<&Monitor>) -> Monitor,
+    pub(super) update_verdicts: fn(&Verdicts, &Session, &View) -> Verdicts,
+    pub(super) monitor: fn(&Session, &Board, &Verdicts) -> Option<Monitor>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::{ServerId, Span};
-use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict};
+use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, CopyCount, ServiceOption};
 
 use super::{Guide, WebsiteStep, is_settled, sample};
@@ -11,9 +11,10 @@ use crate::advice::{Advice, Situation, Step};
 use crate::board::monitor::Monitor;
 use crate::board::origin::given;
 use crate::board::row::Row;
-use crate::board::service::{InstanceState, Service, ServiceState};
+use crate::board::service::{InstanceState, Service};
 use crate::board::service_claim::ServiceFact;
 use crate::story::short_name;
+use crate::verdicts::Verdict;
 use crate::website::MANY;
 
 /// The visitors feel a kill or a write within this time.
@@ -24,15 +25,13 @@ struct Website<'a> {
     now: &'a Situation<'a>,
     service: &'a Service,
     monitor: &'a Monitor,
-    verdict: &'a ServiceRow,
+    verdict: &'a Verdict,
 }
 
 /// Whether the visitor has seen the step's problem, so that its cure comes next.
 pub(super) fn shows_problem(step: WebsiteStep, now: &Situation<'_>) -> bool {
     Website::of(now).is_some_and(|website| match step {
-        WebsiteStep::SpareCapacity => {
-            website.service.state == ServiceState::Overloaded && website.last_kill().is_some()
-        }
+        WebsiteStep::SpareCapacity => website.verdict.is_overloaded() && website.last_kill().is_some(),
         WebsiteStep::SinglePoints => website.file().is_some_and(|row| {
             row.wanted == Some(CopyCount::Exactly(1)) && (row.contents().count() == 1 || now.is_at_rest)
         }),
@@ -44,10 +43,10 @@ pub(super) fn is_done(step: WebsiteStep, guide: &Guide, now: &Situation<'_>) -> 
     let Some(website) = Website::of(now) else { return false };
     let Website { service, monitor, verdict, .. } = website;
     let has_acted = !guide.commands(now).is_empty();
-    let copes_with_many = service.calls_per_second >= MANY && service.state == ServiceState::Running;
+    let copes_with_many = service.calls_per_second >= MANY && verdict.serves_all();
     match step {
         WebsiteStep::OneInstance => {
-            service.wanted > 1 || (service.state == ServiceState::Down && website.last_kill().is_some())
+            service.wanted > 1 || (verdict.is_down() && service.ready() == 0 && website.last_kill().is_some())
         }
         WebsiteStep::Failover => {
             has_acted && matches!(ServiceFact::succession(service, now.session), Some(ServiceFact::TookOver(_)))
@@ -67,8 +66,8 @@ pub(super) fn is_done(step: WebsiteStep, guide: &Guide, now: &Situation<'_>) -> 
         }
         WebsiteStep::SinglePoints => {
             guide.has_seen_problem
-                && verdict.verdict == ServiceVerdict::Up
-                && verdict.single_points.is_empty()
+                && verdict.row.verdict == ServiceVerdict::Up
+                && verdict.row.single_points.is_empty()
                 && website.file().is_some_and(|row| row.wanted != Some(CopyCount::Exactly(1)))
         }
         WebsiteStep::Finished => has_acted,
@@ -109,7 +108,7 @@ impl<'a> Website<'a> {
     fn of(now: &'a Situation<'a>) -> Option<Self> {
         let service = now.board.shown_service()?;
         let monitor = now.monitor?;
-        Some(Self { now, service, monitor, verdict: monitor.verdict(service)? })
+        Some(Self { now, service, monitor, verdict: now.verdict(service)? })
     }
 
     fn file(&self) -> Option<&'a Row> {
@@ -130,15 +129,11 @@ impl<'a> Website<'a> {
         match step {
             WebsiteStep::Failover if self.service.wanted == 1 => {
                 let text = format!("The only instance on {server} was a single point of failure.");
-                let was_hit = matches!(
-                    self.service.state,
-                    ServiceState::Down | ServiceState::FailingOver | ServiceState::LacksFile
-                ) || ServiceFact::succession(self.service, self.now.session).is_some();
+                let was_hit =
+                    self.verdict.is_down() || ServiceFact::succession(self.service, self.now.session).is_some();
                 was_hit.then(|| Advice::with_step(text, "Undo, and save it", Step::UndoKill))
             }
-            WebsiteStep::SpareCapacity
-                if self.service.state == ServiceState::Overloaded && self.service.shares_load =>
-            {
+            WebsiteStep::SpareCapacity if self.verdict.is_overloaded() && self.service.shares_load => {
                 Some(Advice::with_step("There was no spare capacity.", "Undo, and add capacity", Step::UndoKill))
             }
             _ => None,
@@ -176,7 +171,13 @@ impl<'a> Website<'a> {
         if service.calls_per_second < MANY {
             return Some(Advice::offer(question, "More visitors", service.with_traffic(MANY)));
         }
-        let second = self.now.add_instance(service, 2, "A second instance could help.");
+        if service.ready() < 2 && self.now.awaits_instance(service) {
+            return Some(Advice::default());
+        }
+        if let Some(advice) = self.now.end_overload(service) {
+            return Some(advice);
+        }
+        let second = self.now.add_instance(service, 2, "This step needs a second instance.");
         second.or_else(|| (!service.shares_load).then(|| share_load(service)))
     }
 

@@ -7,6 +7,7 @@ use replicarium_engine::world::{
 };
 use replicarium_session::{Session, Subject};
 
+use super::judge_services::{check_rows, holds_of_attack};
 use super::visitor::Visitor;
 use super::{S1, S2, S3};
 use crate::board::Board;
@@ -31,8 +32,16 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
         return Err(format!("this is false: {}", claim.sentence()));
     }
     if free_play.shows_attack() {
+        for claim in &picture.claims {
+            if let (Claim::Attack(fact), Some(attack)) = (claim, free_play.shown_attack())
+                && !holds_of_attack(session, attack, fact)
+            {
+                return Err(format!("this is false: {}", claim.sentence()));
+            }
+        }
         return judge.check_attack(picture);
     }
+    check_rows(session, &picture.table)?;
     judge.check_table(&picture.table.board)?;
     judge.check_reassurances(&picture.table)?;
     if picture.topic == Topic::Finished && !session.is_followed_by_commands() {

@@ -1,13 +1,16 @@
-//! Compares what the page says about a service with the calls that its visitors make in a clone.
+//! Compares what the page says about a service with its verdict, and with the calls that its visitors make in a clone.
 
 use replicarium_engine::client::Outcome;
-use replicarium_engine::replication::Policy;
-use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::sim::{ServerId, Span, Time};
 use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, Duty};
+use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 
+use crate::board::claim::AttackFact;
 use crate::board::service_claim::ServiceFact;
+use crate::board::trial::Stoppage;
+use crate::search::attack::Attack;
 use crate::table::Table;
 use crate::website::FEW;
 
@@ -17,13 +20,26 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
     let described = session.world().describe_service(name).unwrap();
     let does = |server: &ServerId, duty| service.instances.iter().any(|one| one.server == *server && one.duty == duty);
     let serve = |servers: &[ServerId]| !servers.is_empty() && servers.iter().all(|server| does(server, Duty::Serves));
-    let verdict = || session.world().service_trouble(name).map(|trouble| trouble.verdict);
+    let trouble = session.world().service_trouble(name);
+    let verdict = trouble.as_ref().map(|trouble| trouble.verdict);
+    let is_down = verdict == Some(ServiceVerdict::Down);
+    let is_cut = |server: &ServerId| {
+        view.client_cuts.iter().any(|link| link.cut && [link.first, link.second].contains(&(*server).into()))
+    };
     match fact {
-        ServiceFact::Down | ServiceFact::AwaitsFailover { .. } => verdict() == Some(ServiceVerdict::Down),
-        ServiceFact::LacksFile(file) => described.reads.is_some_and(|read| session.file_name(read) == file),
-        ServiceFact::Overloaded { active, .. } => {
-            serve(active) && described.calls_per_second as usize > described.capacity.unwrap() as usize * active.len()
+        ServiceFact::Down => is_down,
+        ServiceFact::AwaitsFailover { .. } => {
+            let later = session.world().lasting_service_trouble(name);
+            is_down && later.is_none_or(|trouble| trouble.verdict != ServiceVerdict::Down)
         }
+        ServiceFact::CutOff(servers) => is_down && serve(servers) && servers.iter().all(is_cut),
+        ServiceFact::LacksFile(file) => {
+            trouble.is_some_and(|trouble| trouble.lacks_file)
+                && described.reads.is_some_and(|read| session.file_name(read) == file)
+        }
+        ServiceFact::Overloaded { active, .. } => verdict == Some(ServiceVerdict::Overloaded) && serve(active),
+        // All other facts say that the service works.
+        _ if verdict.is_some() => false,
         ServiceFact::TookOver(server) | ServiceFact::Replaced(server) => serve(&[*server]),
         ServiceFact::Shared(servers) => described.shares_load && serve(servers),
         ServiceFact::Reads(target) => described.read_from == *target,
@@ -33,42 +49,82 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
     }
 }
 
-/// How many calls fail, and how many are served, a while after a real kill. Nothing is replaced meanwhile.
-fn calls_after_kill(session: &Session, name: &str, server: ServerId) -> [usize; 2] {
+/// Each service's row has the engine's verdict of this moment, however long the page has kept it.
+pub(super) fn check_rows(session: &Session, table: &Table) -> Result<(), String> {
+    for row in table.monitor.iter().flat_map(|monitor| monitor.verdicts.rows()) {
+        let shown = Some(row.verdict).filter(|verdict| *verdict >= ServiceVerdict::Overloaded);
+        let trouble = session.world().service_trouble(&row.name);
+        if shown != trouble.as_ref().map(|trouble| trouble.verdict) {
+            return Err(format!("{} is shown as {}, but its trouble is {trouble:?}", row.name, row.verdict));
+        }
+    }
+    Ok(())
+}
+
+/// What an attack is said to do to a service is what its visitors get after the same commands.
+pub(super) fn holds_of_attack(real: &Session, attack: &Attack, fact: &AttackFact) -> bool {
+    let calls = |service: &str| calls_after(real, service, &attack.commands);
+    match fact {
+        AttackFact::WouldStop(Stoppage { service, is_overload }) => {
+            let Calls { failed, served } = calls(service);
+            failed > 0 && (served > 0 || !is_overload)
+        }
+        AttackFact::StaysUp(service) => calls(service).are_all_served(),
+        _ => true,
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Calls {
+    pub(super) failed: usize,
+    pub(super) served: usize,
+}
+
+impl Calls {
+    pub(super) fn are_all_served(&self) -> bool {
+        self.failed == 0 && self.served > 0
+    }
+}
+
+/// What visitors get a while after some commands, whose times are counted from now. Nothing is replaced meanwhile.
+pub(super) fn calls_after(session: &Session, name: &str, commands: &[TimedCommand]) -> Calls {
     let mut world = session.copy_of_world();
     let service = world.describe_service(name).unwrap();
-    let mut patient = Policy::default();
-    patient.control.repair_after = Span::from_millis(60_000);
-    world.apply(Command::SetPolicy { changes: patient.change("repair_after").into_iter().collect() }).unwrap();
-    let calls_per_second = service.calls_per_second.max(FEW);
-    world.apply(Command::SetTraffic { service: name.to_owned(), calls_per_second }).unwrap();
-    world.apply(Command::Kill { server }).unwrap();
+    world.stop_replacing_instances();
+    if service.calls_per_second == 0 {
+        world.apply(Command::SetTraffic { service: name.to_owned(), calls_per_second: FEW }).unwrap();
+    }
+    for TimedCommand { at, command } in commands {
+        world.advance(session.now() + at.since(Time::ZERO));
+        world.apply(command.clone()).unwrap();
+    }
     let from = world.now() + Span::from_millis(1_500);
     world.advance(from + Span::from_millis(1_000));
     let calls = world.traffic(service.id).into_iter().filter(|call| call.started >= from);
     let (served, failed): (Vec<_>, Vec<_>) =
         calls.filter_map(|call| call.ended).partition(|(_, outcome)| *outcome == Outcome::Served);
-    [failed.len(), served.len()]
+    Calls { failed: failed.len(), served: served.len() }
 }
 
-/// A marked server's kill makes calls fail. If the service is up, the kill of any other doesn't.
+/// A marked server's kill makes calls fail. The kill of any other stops nothing, and overloads no service that copes.
 pub(super) fn check_marks(session: &Session, table: &Table) -> Result<(), String> {
     let Some((service, monitor)) = table.board.shown_service().zip(table.monitor.as_ref()) else { return Ok(()) };
-    // A replacement that is already due can't be put off.
-    let is_replacing = session.world().awaited_replacement(service.id).is_some();
-    if is_replacing || monitor.verdict(service).is_none_or(|row| row.verdict >= ServiceVerdict::Overloaded) {
+    let verdict = monitor.verdicts.get(&service.name).ok_or("the service has no verdict")?;
+    if verdict.is_down() {
         return Ok(());
     }
     for column in table.board.columns.iter().filter(|column| column.is_running()) {
         let mark = monitor.mark(column.id).map(|mark| mark.trouble.verdict);
-        let [failed, served] = calls_after_kill(session, &service.name, column.id);
+        let kill = TimedCommand { at: Time::ZERO, command: Command::Kill { server: column.id } };
+        let calls = calls_after(session, &service.name, &[kill]);
         let is_right = match mark {
-            None => failed == 0 && served > 0,
-            Some(ServiceVerdict::Overloaded) => failed > 0 && served > 0,
-            Some(_) => failed > 0,
+            None if verdict.is_overloaded() => calls.served > 0,
+            None => calls.are_all_served(),
+            Some(ServiceVerdict::Overloaded) => calls.failed > 0 && calls.served > 0,
+            Some(_) => calls.failed > 0,
         };
         if !is_right {
-            return Err(format!("{} is marked {mark:?}, but {failed} calls fail and {served} are served", column.id));
+            return Err(format!("{} is marked {mark:?}, but its kill gives {calls:?}", column.id));
         }
     }
     Ok(())

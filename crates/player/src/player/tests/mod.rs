@@ -12,6 +12,7 @@ mod picture;
 mod random;
 mod saved;
 mod table;
+mod verdicts;
 mod visitor;
 mod website;
 

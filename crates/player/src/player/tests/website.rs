@@ -19,15 +19,15 @@ use crate::player::message::{FreePlayMessage, Message, RunMessage, SearchMessage
 use crate::website::MANY;
 
 impl Visitor {
-    fn service(&self) -> &Service {
+    pub(super) fn service(&self) -> &Service {
         &self.board().services[0]
     }
 
-    fn visitors(&self) -> &Visitors {
+    pub(super) fn visitors(&self) -> &Visitors {
         &self.free_play().picture().table.monitor.as_ref().expect("a service is shown").visitors
     }
 
-    fn marks(&self) -> Vec<String> {
+    pub(super) fn marks(&self) -> Vec<String> {
         let monitor = self.free_play().picture().table.monitor.as_ref().expect("a service is shown");
         let mark = |server| Some(format!("{server}: {}", monitor.mark(server)?.consequence()));
         self.board().columns.iter().filter_map(|column| mark(column.id)).collect()
@@ -35,7 +35,7 @@ impl Visitor {
 
     /// Waits for an offer, checks the page, and accepts it. Returns the caption beside it.
     #[track_caller]
-    fn take(&mut self, label: &str) -> String {
+    pub(super) fn take(&mut self, label: &str) -> String {
         self.wait_until(|visitor| visitor.advice().offer.as_ref().is_some_and(|offer| offer.label == label));
         check_page(self).unwrap();
         check_marks(self.session(), &self.free_play().picture().table).unwrap();
@@ -44,16 +44,16 @@ impl Visitor {
         caption
     }
 
-    fn rest(&mut self) {
+    pub(super) fn rest(&mut self) {
         self.wait_until(|visitor| visitor.free_play().is_over());
     }
 
-    fn press(&mut self, command: Command) {
+    pub(super) fn press(&mut self, command: Command) {
         self.try_send(Message::Request(Request::Give(command))).unwrap();
     }
 }
 
-fn without_guide() -> Visitor {
+pub(super) fn without_guide() -> Visitor {
     let mut visitor = Visitor::at_website();
     visitor.send(FreePlayMessage::SkipGuide);
     visitor

@@ -23,6 +23,7 @@ use self::evidence::Log;
 use self::judge::Judge;
 use self::runs::{Design, Random};
 use crate::story::{Beat, Caption, Claim, Narrator, caption, outcome};
+use crate::verdicts::Verdicts;
 
 const SEEDS: u64 = 240;
 const COMMANDS: usize = 24;
@@ -63,6 +64,7 @@ fn play_in(
     let mut read = session.events().len();
     let mut transcript = format!("{}{:?}\n", scenario.source, scenario.overrides);
     let mut shown = 0;
+    let mut verdicts = Verdicts::default();
     let mut check_caption = |session: &Session, caption: Caption, transcript: &mut String| {
         events.extend(session.events().skip(read).iter().filter(|event| !is_heartbeat(event)));
         read = session.events().len();
@@ -102,11 +104,15 @@ fn play_in(
             }
             narrator.read(&session);
             if std::mem::replace(&mut shown, narrator.number()) != narrator.number() {
-                check_caption(&session, caption(narrator.beat(), &session, &session.view()), &mut transcript)?;
+                let view = session.view();
+                verdicts = verdicts.updated(&session, &view);
+                check_caption(&session, caption(narrator.beat(), &session, &view, &verdicts), &mut transcript)?;
             }
         }
         let view = session.view();
-        for caption in [caption(&Beat::Summary, &session, &view)].into_iter().chain(outcome(&session, &view)) {
+        verdicts = verdicts.updated(&session, &view);
+        for caption in [caption(&Beat::Summary, &session, &view, &verdicts)].into_iter().chain(outcome(&session, &view))
+        {
             check_caption(&session, caption, &mut transcript)?;
         }
     }

@@ -107,7 +107,9 @@ pub(super) fn draw(table: &Table) -> Html {
     let queues = table.waits.iter().filter_map(|wait| wait.queue.as_ref());
     let serving = queues.filter(|queue| queue.has_request()).map(|queue| [Place::Client, Place::Server(queue.server)]);
     let ends = usual.into_iter().map(|ends| ends.map(Place::from)).chain(in_use).chain(serving);
-    let paths: BTreeSet<String> = ends.map(|[one, other]| Lane::between(board, one, other).path()).collect();
+    let cut: Vec<[Place; 2]> = board.cut_lanes_of_services().map(|ends| ends.map(Place::from)).collect();
+    let intact = ends.filter(|[one, other]| !cut.iter().any(|ends| ends.contains(one) && ends.contains(other)));
+    let paths: BTreeSet<String> = intact.map(|[one, other]| Lane::between(board, one, other).path()).collect();
     let d: String = paths.into_iter().collect();
     let is_waiting = board.failovers.iter().any(|failover| failover.successor().is_none());
     let answering = table.results.iter().flat_map(|result| &result.outcome.read_from);
@@ -119,7 +121,7 @@ pub(super) fn draw(table: &Table) -> Html {
                 <path {d} vector-effect="non-scaling-stroke" />
                 if !answered.is_empty() { <path class="board-answered" d={answered} vector-effect="non-scaling-stroke" /> }
             </svg>
-            <div class="board-client"><b>{ if board.has_traffic() { "Visitors" } else { "Client" } }</b>if is_waiting { <small>{ "has to wait" }</small> }</div>
+            <div class="board-client"><b>{ if board.has_traffic() { "Visitors" } else { "Client" } }</b>if !cut.is_empty() { <small>{ "cut off" }</small> } else if is_waiting { <small>{ "has to wait" }</small> }</div>
             <div class="board-results">{ for table.results.iter().map(|result| results::draw(result, table)) }</div>
             <div class="board-notes">{ for board.columns.iter().map(|column| notes::above(column.id, table)) }</div>
         </div>

@@ -2,11 +2,13 @@
 
 use replicarium_engine::text::{counted, listed, visible};
 use replicarium_engine::world::Command;
+use replicarium_engine::world::ledger::ServiceVerdict;
 use yew::prelude::*;
 
 use super::{Controls, MEANT, Request};
-use crate::board::service::{Choice, Instance, InstanceState, Service, ServiceState, Setting, noun};
+use crate::board::service::{Choice, Instance, InstanceState, Service, Setting, noun};
 use crate::table::Table;
+use crate::verdicts::{Outage, Verdict};
 
 /// A capsule has room for so many waiting calls. The others are counted.
 const QUEUE_DOTS: usize = 8;
@@ -67,23 +69,33 @@ fn step(Step { sign, verb, service, command }: Step<'_>, controls: Controls<'_>)
     })
 }
 
-fn tally(table: &Table, service: &Service) -> Html {
-    let active = service.servers(InstanceState::Active);
-    let trial = table.trials.current.as_ref();
-    let stoppage = trial.and_then(|trial| trial.stoppage.as_ref()).filter(|stoppage| stoppage.service == service.name);
-    let (class, text) = match (stoppage, service.state) {
-        (Some(stoppage), _) if stoppage.is_overload => ("bad", "would be overloaded".to_owned()),
-        (Some(_), _) => ("bad", "would be down".to_owned()),
-        _ if trial.is_some() => ("quiet", counted(service.ready() as u64, "instance")),
-        (_, ServiceState::Down | ServiceState::LacksFile) => ("bad", "down".to_owned()),
-        (_, ServiceState::FailingOver) => ("risk", "failing over".to_owned()),
-        (_, ServiceState::Overloaded) => ("risk", "overloaded".to_owned()),
-        _ if service.ready() == 1 => ("risk", "only 1 instance".to_owned()),
-        _ if active.len() > 2 => ("safe", format!("{} share the load", active.len())),
-        _ => {
-            let servers: Vec<String> = active.iter().map(|server| table.board.names.label(*server)).collect();
+fn verdict<'a>(table: &'a Table, service: &Service) -> Option<&'a Verdict> {
+    table.monitor.as_ref()?.verdicts.get(&service.name)
+}
+
+fn in_words(verdict: &Verdict, service: &Service, table: &Table) -> (&'static str, String) {
+    let word = verdict.row.verdict.to_string();
+    match verdict.row.verdict {
+        ServiceVerdict::Down if verdict.outage == Some(Outage::FailingOver) => ("bad", "failing over".to_owned()),
+        ServiceVerdict::Down => ("bad", word),
+        ServiceVerdict::AtRisk if service.ready() == 1 => ("risk", "only 1 instance".to_owned()),
+        ServiceVerdict::Overloaded | ServiceVerdict::AtRisk => ("risk", word),
+        ServiceVerdict::Up if verdict.active.len() > 2 => ("safe", format!("{} share the load", verdict.active.len())),
+        ServiceVerdict::Up => {
+            let servers: Vec<String> = verdict.active.iter().map(|server| table.board.names.label(*server)).collect();
             ("safe", format!("runs on {}", listed(&servers)))
         }
+    }
+}
+
+fn tally(table: &Table, service: &Service) -> Html {
+    let trial = table.trials.current.as_ref();
+    let stoppage = trial.and_then(|trial| trial.stoppage.as_ref()).filter(|stoppage| stoppage.service == service.name);
+    let (class, text) = match (stoppage, verdict(table, service)) {
+        (Some(stoppage), _) if stoppage.is_overload => ("bad", "would be overloaded".to_owned()),
+        (Some(_), _) => ("bad", "would be down".to_owned()),
+        (None, Some(verdict)) if trial.is_none() => in_words(verdict, service, table),
+        (None, _) => ("quiet", counted(service.ready() as u64, "instance")),
     };
     html! { <small {class} data-testid={format!("tally-{}", visible(&service.name))}>{ text }</small> }
 }
@@ -98,13 +110,15 @@ fn capsule(
     let name = visible(&service.name).to_string();
     let start =
         controls.request.filter(|_| state == InstanceState::Free).map(|request| (request, service.start_on(server)));
+    let lacks_file = verdict(table, service).is_some_and(|verdict| verdict.outage == Some(Outage::LacksFile));
     let (class, word) = match state {
         InstanceState::Free if start.is_some() => ("is-free", None),
         InstanceState::Empty | InstanceState::Free => ("is-empty", None),
         InstanceState::Starting => ("is-standby", Some("starting…")),
         InstanceState::Standby => ("is-standby", Some("standby")),
-        InstanceState::Active if service.state == ServiceState::LacksFile => ("is-lost", Some("no file")),
+        InstanceState::Active if lacks_file => ("is-lost", Some("no file")),
         InstanceState::Active => ("is-active", Some("active")),
+        InstanceState::Unreachable => ("is-lost", Some("unreachable")),
         InstanceState::Offline => ("is-gone", Some("offline")),
         InstanceState::Gone => ("is-gone", Some("gone")),
     };

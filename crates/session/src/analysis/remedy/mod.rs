@@ -17,7 +17,7 @@ mod defaults;
 mod offers;
 pub(super) mod policy;
 mod running;
-mod running_service;
+mod running_test;
 mod setting;
 mod system;
 
@@ -27,8 +27,8 @@ pub(super) use self::candidates::{Design, helpful, with_one_more_server};
 pub use self::change::RemedyChange;
 pub(super) use self::copies::FileCopies;
 pub use self::offers::SettingValue;
-pub(super) use self::running::RunningCluster;
-pub use self::running_service::ServiceRemedy;
+pub(super) use self::running::{Goal, RunningCluster};
+pub(super) use self::running_test::RunningTest;
 use super::Progress;
 
 /// How a candidate did in its test.

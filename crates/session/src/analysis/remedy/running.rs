@@ -1,30 +1,36 @@
-//! Changes that are made by commands in a running cluster: more copies, the servers for them, and one safer rule.
+//! Changes that are made by commands in a running cluster: more copies or instances, the servers for them, shared load,
+//! and one safer rule.
 
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::{CopyCount, counted};
-use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, Time};
+use replicarium_engine::sim::{FileId, NodeId, ServerId};
 use replicarium_engine::text::{listed, shortened};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Command, ServerStatus, ServerView, View};
+use replicarium_engine::world::{Command, ServerStatus, ServerView, ServiceDescription, ServiceOption, View};
 use replicarium_scenario::TimedCommand;
 
 use super::RemedyChange;
+use super::change::services;
 use crate::analysis::adjustable::wanted_copies;
-use crate::analysis::write_probe::refuses_writes;
 use crate::session::Session;
 
-/// Long enough for new servers to get their copies, and for a loss to show.
-pub(super) const SETTLING: Span = Span::from_millis(3_000);
 /// More files than this are only counted.
 const NAMES_LIMIT: usize = 2;
+
+/// What has to survive an attack.
+pub(crate) enum Goal {
+    /// The acknowledged writes of all files. The attack loses some of these files.
+    Writes(Vec<String>),
+    /// Every visitor of this service gets a page.
+    Service(String),
+}
 
 /// A running cluster, and the attack that it has to survive.
 pub(crate) struct RunningCluster {
     pub session: Session,
     /// The times are counted from the start of the attack.
     pub attack: Vec<TimedCommand>,
-    /// The files that the attack loses.
-    pub files: Vec<String>,
+    pub goal: Goal,
     pub servers_limit: usize,
 }
 
@@ -37,8 +43,40 @@ pub(crate) struct Reconfiguration {
 }
 
 impl RunningCluster {
-    /// The fewest copies come first, and with each number the cheapest rule.
+    /// The sets of changes to try, the cheapest first.
     pub fn candidates(&self) -> Vec<Vec<RemedyChange>> {
+        match self.goal {
+            Goal::Writes(_) => self.candidates_for_writes(),
+            Goal::Service(_) => self.service().map(|service| self.candidates_for_service(&service)).unwrap_or_default(),
+        }
+    }
+
+    fn service(&self) -> Option<ServiceDescription> {
+        let Goal::Service(name) = &self.goal else { return None };
+        self.session.world.describe_service(name)
+    }
+
+    /// The fewest instances come first. Each number is tried alone, with shared load, with more copies, and with both.
+    fn candidates_for_service(&self, service: &ServiceDescription) -> Vec<Vec<RemedyChange>> {
+        // The service must outlast the attack's faults, and any one kill.
+        let faults = self.attack.iter().filter(|timed| timed.command.is_fault()).count().max(1);
+        let mut counts = services::with_spares(service, self.servers_limit, faults);
+        let sharing: Vec<RemedyChange> = counts.extract_if(.., |change| *change == RemedyChange::ShareLoad).collect();
+        let mut additions = vec![Vec::new(), sharing.clone()];
+        if let Ok(copies) = u8::try_from(faults + 1)
+            && service.reads.is_some()
+        {
+            let more = vec![RemedyChange::Copies { copies }];
+            additions.extend([more.clone(), [sharing, more].concat()]);
+        }
+        additions.dedup();
+        let instances = [Vec::new()].into_iter().chain(counts.into_iter().map(|count| vec![count]));
+        let with_additions = |count: Vec<RemedyChange>| additions.iter().map(move |more| [&count[..], more].concat());
+        instances.flat_map(with_additions).collect()
+    }
+
+    /// The fewest copies come first, and with each number the cheapest rule.
+    fn candidates_for_writes(&self) -> Vec<Vec<RemedyChange>> {
         let policy = self.session.settings().policy;
         let with_copies = |copies: u8| {
             let more = RemedyChange::Copies { copies };
@@ -48,25 +86,23 @@ impl RunningCluster {
         (2..=u8::try_from(self.servers_limit).unwrap_or(u8::MAX)).flat_map(with_copies).collect()
     }
 
-    /// The cluster with the changes, if it survives the attack and takes writes while a server is down.
-    pub fn survivor(&self, changes: &[RemedyChange]) -> Option<Session> {
-        let mut session = self.session.clone();
-        for command in self.reconfiguration(changes)?.commands {
-            session.apply(command).ok()?;
-        }
-        session.advance(session.now() + SETTLING);
-        let world = session.copy_of_world();
-        let is_available = |file: FileId| !refuses_writes(&world, &world.ledger_row(file), 1);
-        (self.withstands_attack(&session) && self.affected(changes).into_iter().all(is_available)).then_some(session)
-    }
-
     /// None if they would change nothing.
     pub fn reconfiguration(&self, changes: &[RemedyChange]) -> Option<Reconfiguration> {
         let mut result = Reconfiguration::default();
+        self.provide_servers(self.needed_servers(changes), &mut result);
         for change in changes {
             match *change {
+                RemedyChange::Instances { instances } => {
+                    let service = self.service()?.name;
+                    result.commands.push(Command::SetInstances { service, instances, server: None });
+                    result.clauses.push(format!("run {instances} instances"));
+                }
+                RemedyChange::ShareLoad => {
+                    let options = vec![ServiceOption::active_active()];
+                    result.commands.push(Command::SetService { service: self.service()?.name, options });
+                    result.clauses.push("share the load".to_owned());
+                }
                 RemedyChange::Copies { copies } => {
-                    self.provide_servers(copies.into(), &mut result);
                     self.raise_copies(&self.affected(changes), copies, &mut result);
                 }
                 RemedyChange::Rule(rule) => {
@@ -86,29 +122,28 @@ impl RunningCluster {
         (!result.commands.is_empty()).then_some(result)
     }
 
-    /// A refused command would make a survival meaningless.
-    fn withstands_attack(&self, before: &Session) -> bool {
-        let mut session = before.clone();
-        for TimedCommand { at, command } in &self.attack {
-            session.advance(before.now() + at.since(Time::ZERO));
-            if session.apply(command.clone()).is_err() {
-                return false;
-            }
-        }
-        session.advance(session.now() + SETTLING);
-        let is_known = |file| session.lost_writes(file).iter().all(|lost| before.lost_writes(file).contains(lost));
-        existing_files(before).into_iter().all(is_known)
+    /// A service's present instances need their servers too, so that bringing one back is a change of its own.
+    fn needed_servers(&self, changes: &[RemedyChange]) -> usize {
+        let needs = changes.iter().map(|change| match *change {
+            RemedyChange::Copies { copies: count } | RemedyChange::Instances { instances: count } => count.into(),
+            _ => 0,
+        });
+        let present = self.service().map(|service| service.wanted.map_or(service.servers.len(), usize::from));
+        needs.chain(present).max().unwrap_or(0)
     }
 
     /// A rule applies to every file.
-    fn affected(&self, changes: &[RemedyChange]) -> Vec<FileId> {
+    pub(super) fn affected(&self, changes: &[RemedyChange]) -> Vec<FileId> {
         let has_rule = changes.iter().any(|change| change.rule().is_some());
         let mut files = existing_files(&self.session);
-        files.retain(|file| has_rule || self.files.iter().any(|name| name == self.session.file_name(*file)));
+        files.retain(|file| match &self.goal {
+            Goal::Writes(lost) => has_rule || lost.iter().any(|name| name == self.session.file_name(*file)),
+            Goal::Service(_) => self.service().is_some_and(|service| service.reads == Some(*file)),
+        });
         files
     }
 
-    pub(super) fn provide_servers(&self, needed: usize, result: &mut Reconfiguration) {
+    fn provide_servers(&self, needed: usize, result: &mut Reconfiguration) {
         let view = self.session.view();
         let staying = || view.servers.iter().filter(|server| self.session.is_staying(server.id));
         let is_killed = |server: &&ServerView| server.status == ServerStatus::Killed;
@@ -121,7 +156,9 @@ impl RunningCluster {
         for server in absent {
             let Some(command) = revival(server, &view) else { continue };
             revived.push(server.id);
-            result.commands.extend((!result.commands.contains(&command)).then_some(command));
+            if !result.commands.contains(&command) {
+                result.commands.push(command);
+            }
         }
         if !revived.is_empty() {
             result.clauses.push(format!("bring back {}", listed(&revived)));
@@ -132,7 +169,7 @@ impl RunningCluster {
         }
     }
 
-    pub(super) fn raise_copies(&self, files: &[FileId], copies: u8, result: &mut Reconfiguration) {
+    fn raise_copies(&self, files: &[FileId], copies: u8, result: &mut Reconfiguration) {
         let has_fewer = |file: &&FileId| matches!(wanted_copies(&self.session.world, **file), Some(CopyCount::Exactly(count)) if count < copies);
         let names: Vec<&str> = files.iter().filter(has_fewer).map(|file| self.session.file_name(*file)).collect();
         let raise = |name: &&str| Command::SetCopies {
@@ -151,7 +188,7 @@ impl RunningCluster {
 }
 
 /// The files that some server has, and that are not deleted.
-fn existing_files(session: &Session) -> Vec<FileId> {
+pub(super) fn existing_files(session: &Session) -> Vec<FileId> {
     let has_copy = |row: &LedgerRow| row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);
     let rows = session.world.ledger().rows.into_iter();
     rows.filter(|row| row.verdict != Verdict::Deleted && has_copy(row)).map(|row| row.file).collect()

@@ -9,7 +9,7 @@ use super::origin::OTHER_FILE;
 use super::settings::{SearchFault, SearchGoal};
 
 /// What a search has tried.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Coverage {
     /// The failures that it looked for.

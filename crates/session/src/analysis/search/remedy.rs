@@ -26,14 +26,15 @@ use super::explorer::{Explored, Explorer, Shard};
 use super::origin::Origin;
 use super::schedule::{Decision, Schedule, ScheduleEnd};
 use super::script;
-use super::settings::SearchSettings;
+use super::settings::{SearchGoal, SearchSettings};
 use super::shrink::Shrinker;
 use super::space::Counts;
 use super::trial::ScheduleRun;
 use crate::analysis::Progress;
 use crate::analysis::adjustable::wanted_copies;
 use crate::analysis::remedy::{
-    Design, FileCopies, RemedyChange, RunningCluster, Selection, Verdict, helpful, with_one_more_server,
+    Design, FileCopies, Goal, RemedyChange, RunningCluster, RunningTest, Selection, Verdict, helpful,
+    with_one_more_server,
 };
 use crate::session::{Opening, Session};
 
@@ -97,6 +98,8 @@ impl SearchRemedy {
 
 enum RemedyStage {
     Next,
+    /// Repeats the attack in the changed cluster.
+    Attacking(Box<RunningTest>),
     Opening(Box<Opening>),
     /// Checks that the design still serves, and then tries the schedule that failed without the change.
     Repeating(Box<Explorer>, Box<ScheduleRun>, bool),
@@ -194,8 +197,29 @@ impl RemedySearch {
         servers_limit: usize,
     ) -> Option<Self> {
         let file = files.first()?.clone();
-        let cluster = RunningCluster { session: session.clone(), attack, files, servers_limit };
-        Some(Self {
+        let cluster = RunningCluster { session: session.clone(), attack, goal: Goal::Writes(files), servers_limit };
+        Some(Self::against_attack(cluster, file, settings))
+    }
+
+    /// Looks for commands after which every visitor of a service gets a page, both after an attack and after any one
+    /// kill. The attack's times are counted from its start.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_running_service(
+        session: &Session,
+        attack: Vec<TimedCommand>,
+        service: &str,
+        servers_limit: usize,
+    ) -> Self {
+        let goal = Goal::Service(service.to_owned());
+        let cluster = RunningCluster { session: session.clone(), attack, goal, servers_limit };
+        let settings = SearchSettings { goals: vec![SearchGoal::Outage], ..SearchSettings::default() };
+        Self::against_attack(cluster, service.to_owned(), settings)
+    }
+
+    fn against_attack(cluster: RunningCluster, file: String, settings: SearchSettings) -> Self {
+        let session = &cluster.session;
+        Self {
             design: Design::new(session, Arc::clone(session.scenario()), &file),
             until: session.now().since(session.start()),
             needed_faults: settings.faults,
@@ -206,7 +230,7 @@ impl RemedySearch {
             postponed: Vec::new(),
             is_at_bound: false,
             stage: RemedyStage::Next,
-        })
+        }
     }
 
     /// Where other files are on every server, a file that needs more copies joins them. Fewer copies would be
@@ -295,8 +319,12 @@ impl RemedySearch {
                 if self.has_fewer_faults && self.selection.fallback.is_some() {
                     return Some(ControlFlow::Break(Verdict::Fails));
                 }
-                RemedyStage::Opening(Box::new(self.opening(changes)?))
+                match &self.cause {
+                    Cause::Attack(cluster) => RemedyStage::Attacking(Box::new(RunningTest::new(cluster, changes)?)),
+                    Cause::Schedule(_) => RemedyStage::Opening(Box::new(self.opening(changes))),
+                }
             }
+            RemedyStage::Attacking(test) => return self.attack(changes, test),
             RemedyStage::Opening(mut opening) => match opening.go_on(|| false).ok()? {
                 Some(opened) => self.begin(opened.session)?,
                 None => RemedyStage::Opening(opening),
@@ -329,14 +357,41 @@ impl RemedySearch {
     }
 
     /// The run with the changes, up to the moment from which it is searched.
-    fn opening(&self, changes: &[RemedyChange]) -> Option<Opening> {
-        let Cause::Attack(cluster) = &self.cause else {
-            let changed = Arc::new(self.design.changed(changes));
-            return Some(Opening::like_until(&changed, changed.seed, Vec::new(), self.until));
+    fn opening(&self, changes: &[RemedyChange]) -> Opening {
+        let changed = Arc::new(self.design.changed(changes));
+        Opening::like_until(&changed, changed.seed, Vec::new(), self.until)
+    }
+
+    /// A cluster that keeps its writes is searched next. A service's verdict needs no schedules.
+    fn attack(
+        &self,
+        changes: &[RemedyChange],
+        mut test: Box<RunningTest>,
+    ) -> Option<ControlFlow<Verdict<SearchRemedy>, RemedyStage>> {
+        let Cause::Attack(cluster) = &self.cause else { return None };
+        let ControlFlow::Break(survivor) = test.step(cluster) else {
+            return Some(ControlFlow::Continue(RemedyStage::Attacking(test)));
         };
-        let survivor = cluster.survivor(changes)?;
+        let survivor = survivor?;
+        if let Goal::Service(service) = &cluster.goal {
+            let reconfiguration = cluster.reconfiguration(changes)?;
+            return Some(ControlFlow::Break(Verdict::Works(SearchRemedy {
+                changes: changes.to_vec(),
+                design: self.design.clone(),
+                settings: Vec::new(),
+                advice: format!("The fix is to {}.", listed(&reconfiguration.clauses)),
+                instruction: listed(&reconfiguration.clauses),
+                commands: reconfiguration.commands,
+                coverage: Coverage {
+                    goals: self.settings.goals.clone(),
+                    files: vec![service.clone()],
+                    ..Coverage::default()
+                },
+            })));
+        }
         let until = survivor.now().since(survivor.start());
-        Some(Opening::like_until(&script::of_past(&survivor).ok()?, survivor.seed(), Vec::new(), until))
+        let opening = Opening::like_until(&script::of_past(&survivor).ok()?, survivor.seed(), Vec::new(), until);
+        Some(ControlFlow::Continue(RemedyStage::Opening(Box::new(opening))))
     }
 
     fn confirmed(&self, changes: &[RemedyChange], explorer: &Explorer) -> Option<SearchRemedy> {

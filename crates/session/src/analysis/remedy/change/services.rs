@@ -14,9 +14,14 @@ const LONGER_QUEUES: [u16; 2] = [100, 1_000];
 
 /// One instance more than there are servers is tried together with a server.
 pub(crate) fn candidates(service: &ServiceDescription, servers: usize) -> Vec<RemedyChange> {
+    with_spares(service, servers, SPARE_INSTANCES)
+}
+
+/// The same with up to so many spare instances.
+pub(crate) fn with_spares(service: &ServiceDescription, servers: usize, spares: usize) -> Vec<RemedyChange> {
     let now = service.wanted.map_or(service.servers.len(), usize::from);
     let needed = service.capacity.map_or(0, |capacity| service.calls_per_second.div_ceil(capacity)) as usize;
-    let counts = (now + 1).max(needed)..=(now.max(needed) + SPARE_INSTANCES).min(servers + 1);
+    let counts = (now + 1).max(needed)..=(now.max(needed) + spares).min(servers + 1);
     let more = counts.filter_map(|count| Some(RemedyChange::Instances { instances: u8::try_from(count).ok()? }));
     let mut changes = Vec::new();
     // A queue only postpones the overload of too few instances.

@@ -1,0 +1,119 @@
+//! The front page shows the engine's verdict, and offers only what makes it better.
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{Command, ServiceOption};
+use replicarium_scenario::TimedCommand;
+use replicarium_session::analysis::{RemedySearch, ServiceRemedy};
+
+use super::judge::check_page;
+use super::judge_services::{calls_after, check_marks};
+use super::visitor::Visitor;
+use super::website::without_guide;
+use super::{S1, S2, S3};
+use crate::action::SERVERS_LIMIT;
+use crate::advice::Step;
+use crate::board::request::ADD_SERVER;
+use crate::board::visitors::Summary;
+use crate::player::message::{RunMessage, SearchMessage};
+use crate::verdicts::Verdicts;
+use crate::website::{MANY, WEBSITE};
+
+impl Visitor {
+    fn verdicts(&self) -> &Verdicts {
+        &self.free_play().picture().table.monitor.as_ref().expect("a service is shown").verdicts
+    }
+
+    fn skip_to_end(&mut self) {
+        for _ in 0..20 {
+            self.send(RunMessage::Seek(1.0));
+            self.frame(0.0);
+        }
+        check_page(self).unwrap();
+    }
+}
+
+fn with_many_visitors(instances: u8) -> Visitor {
+    let mut visitor = without_guide();
+    for _ in 3..instances {
+        visitor.press(ADD_SERVER);
+    }
+    visitor.press(visitor.service().with_instances(instances, None));
+    visitor.press(visitor.service().with_option(ServiceOption::active_active()));
+    visitor.press(visitor.service().with_traffic(MANY));
+    visitor.skip_to_end();
+    visitor
+}
+
+fn at_once(commands: impl IntoIterator<Item = Command>) -> Vec<TimedCommand> {
+    commands.into_iter().map(|command| TimedCommand { at: Time::ZERO, command }).collect()
+}
+
+#[test]
+fn one_overloaded_instance_keeps_its_mark_and_the_offer_ends_the_overload() {
+    let mut visitor = without_guide();
+    visitor.press(visitor.service().with_traffic(MANY));
+    assert_eq!(visitor.caption(), "More visitors come than S2 can serve.");
+    assert_eq!(visitor.marks(), ["S2: a kill stops the website"]);
+    visitor.take("Share the load");
+    assert!(calls_after(visitor.session(), WEBSITE, &[]).are_all_served());
+    visitor.send(RunMessage::Undo);
+    assert_eq!((visitor.service().wanted, visitor.service().shares_load), (1, false));
+}
+
+#[test]
+fn every_attack_keeps_the_visitors_and_each_survival_gives_them_pages() {
+    let mut visitor = with_many_visitors(2);
+    visitor.send(SearchMessage::Begin);
+    visitor.skip_to_end();
+    assert_eq!(visitor.caption(), "That would overload the website.");
+    assert!(matches!(visitor.visitors().summary, Summary::SomeFail { .. }), "{:?}", visitor.visitors().summary);
+    let mut captions = Vec::new();
+    while let Some(offer) = visitor.advice().offer.clone().filter(|offer| offer.step != Step::EndAttack) {
+        if visitor.free_play().shown_attack().is_none() {
+            break;
+        }
+        visitor.press_offer(&offer.label);
+        visitor.skip_to_end();
+        let mut commands = visitor.free_play().shown_attack().into_iter().flat_map(|attack| &attack.commands);
+        assert!(commands.all(|timed| timed.command.service().is_none()));
+        captions.push(visitor.caption());
+        assert!(captions.len() < 12, "{captions:#?}");
+    }
+    assert_eq!(captions[0], "The website now survives the same attack.", "{captions:#?}");
+}
+
+#[test]
+fn the_fix_for_three_faults_has_enough_instances_and_is_found_in_short_steps() {
+    let visitor = with_many_visitors(4);
+    let attack = at_once([Command::Crash { server: S2 }, Command::Crash { server: S3 }, Command::Kill { server: S1 }]);
+    assert!(!calls_after(visitor.session(), WEBSITE, &attack).are_all_served());
+
+    let mut search = RemedySearch::for_running_service(visitor.session(), attack.clone(), WEBSITE, SERVERS_LIMIT);
+    let steps = std::iter::from_fn(|| search.go_on(|| false)).count();
+    assert!(steps > 30, "each of {steps} steps simulates at most 100 ms");
+    let remedy = search.remedy().unwrap();
+    assert!(remedy.instruction().contains("run 5 instances"), "{}", remedy.instruction());
+
+    let mut fixed = visitor.session().clone();
+    for command in remedy.commands() {
+        fixed.apply(command.clone()).unwrap();
+    }
+    fixed.advance(fixed.now() + Span::from_millis(2_000));
+    assert!(calls_after(&fixed, WEBSITE, &attack).are_all_served());
+    assert!(ServiceRemedy::find(visitor.session(), WEBSITE, attack, 4).is_none());
+}
+
+#[test]
+fn a_write_tries_no_verdict_again_and_a_fault_does() {
+    let mut visitor = without_guide();
+    visitor.skip_to_end();
+    let tried = visitor.verdicts().tried_at();
+    visitor.wait_until(|visitor| visitor.verdicts().tried_at() != tried);
+    let tried = visitor.verdicts().tried_at();
+    visitor.write("notes.txt");
+    visitor.wait_until(|visitor| visitor.caption().contains("acknowledged"));
+    assert_eq!(visitor.verdicts().tried_at(), tried);
+    visitor.give(Command::Crash { server: S3 });
+    assert_eq!(visitor.verdicts().tried_at(), Some(visitor.session().now()));
+    check_marks(visitor.session(), &visitor.free_play().picture().table).unwrap();
+}

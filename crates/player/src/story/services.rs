@@ -1,0 +1,57 @@
+//! The sentences about services, which come from their verdicts.
+
+use replicarium_engine::world::View;
+use replicarium_engine::world::ledger::ServiceVerdict;
+use replicarium_session::Session;
+
+use super::sentences::named;
+use super::words::{list, short_name};
+use super::{Caption, Claim, Tone, Topic};
+use crate::verdicts::{Outage, Verdict, Verdicts};
+use crate::website::WEBSITE;
+
+/// Describes the first service, and any other that is down or overloaded.
+pub(super) fn write(caption: &mut Caption, verdicts: &Verdicts) {
+    for (index, verdict) in verdicts.all().iter().enumerate() {
+        if index == 0 || !verdict.serves_all() {
+            state(caption, verdict, verdicts);
+        }
+        if index == 0 && !verdict.standbys.is_empty() {
+            let verb = if verdict.standbys.len() == 1 { "is" } else { "are" };
+            caption.say(&format!("{} {verb} on standby.", list(&verdict.standbys, 3, "servers")));
+        }
+    }
+}
+
+/// A sentence for each service that is down or overloaded.
+pub(crate) fn troubles(session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
+    let mut caption = Caption { topic: Topic::Summary, parts: Vec::new(), claims: Vec::new() };
+    for verdict in verdicts.all().iter().filter(|verdict| !verdict.serves_all()) {
+        state(&mut caption, verdict, verdicts);
+    }
+    named(caption, session, view)
+}
+
+fn state(caption: &mut Caption, verdict: &Verdict, verdicts: &Verdicts) {
+    let name = &verdict.row.name;
+    let subject = match verdicts.all() {
+        _ if name == WEBSITE => "The website".to_owned(),
+        [_] => "The service".to_owned(),
+        _ => short_name(name),
+    };
+    let trouble = Some(verdict.row.verdict).filter(|verdict| *verdict >= ServiceVerdict::Overloaded);
+    caption.claim(Claim::Service { name: name.clone(), trouble });
+    let predicate = match &verdict.outage {
+        Some(Outage::LacksFile) => "is down, because it can't read its file".to_owned(),
+        Some(Outage::CutOff(servers)) => {
+            format!("is down for its visitors, who can't reach {}", list(servers, 3, "servers"))
+        }
+        Some(Outage::FailingOver | Outage::Other) => "is down".to_owned(),
+        None if verdict.is_overloaded() => "is overloaded".to_owned(),
+        None => {
+            caption.say(&format!("{subject} runs on {}.", list(&verdict.active, 3, "servers")));
+            return;
+        }
+    };
+    caption.sentence(Tone::Bad, &format!("{subject} {predicate}."));
+}

@@ -1,0 +1,107 @@
+//! Tests a change of a running cluster in short steps: it makes the change, repeats the attack, and judges the result.
+
+use std::ops::ControlFlow;
+
+use replicarium_engine::sim::{FileId, ServerId, Span, Time};
+
+use super::RemedyChange;
+use super::running::{Goal, RunningCluster, existing_files};
+use crate::analysis::write_probe::refuses_writes;
+use crate::session::Session;
+
+/// Long enough for new servers to get their copies, and for a loss to show.
+const SETTLING: Span = Span::from_millis(3_000);
+/// One step simulates at most this long.
+const STEP: Span = Span::from_millis(100);
+
+/// What is left of a test.
+enum Task {
+    WaitUntil(Time),
+    /// The change is complete, and the attack begins.
+    KeepChanged,
+    /// The index of one of the attack's commands.
+    Attack(usize),
+    JudgeAttack,
+    /// The service must also survive this kill alone.
+    Kill(ServerId),
+}
+
+/// The test of one candidate.
+pub(crate) struct RunningTest {
+    changes: Vec<RemedyChange>,
+    session: Session,
+    /// The cluster with the changes, before the attack.
+    changed: Session,
+    /// The next one is last.
+    tasks: Vec<Task>,
+}
+
+impl RunningTest {
+    /// None if the changes can't be made, or change nothing.
+    pub fn new(cluster: &RunningCluster, changes: &[RemedyChange]) -> Option<Self> {
+        let mut session = cluster.session.clone();
+        for command in cluster.reconfiguration(changes)?.commands {
+            session.apply(command).ok()?;
+        }
+        let start = session.now() + SETTLING;
+        let mut tasks = vec![Task::WaitUntil(start), Task::KeepChanged];
+        let mut end = start;
+        for (index, timed) in cluster.attack.iter().enumerate() {
+            end = start + timed.at.since(Time::ZERO);
+            tasks.extend([Task::WaitUntil(end), Task::Attack(index)]);
+        }
+        // A service's verdict waits for the failover itself, and for no replacement.
+        if matches!(cluster.goal, Goal::Writes(_)) {
+            tasks.push(Task::WaitUntil(end + SETTLING));
+        }
+        tasks.push(Task::JudgeAttack);
+        tasks.reverse();
+        Some(Self { changes: changes.to_vec(), changed: session.clone(), session, tasks })
+    }
+
+    /// Ends with the changed cluster if that has passed the test.
+    pub fn step(&mut self, cluster: &RunningCluster) -> ControlFlow<Option<Session>> {
+        let Some(task) = self.tasks.pop() else { return ControlFlow::Break(Some(self.changed.clone())) };
+        if self.passes(&task, cluster) { ControlFlow::Continue(()) } else { ControlFlow::Break(None) }
+    }
+
+    fn passes(&mut self, task: &Task, cluster: &RunningCluster) -> bool {
+        match (task, &cluster.goal) {
+            (Task::WaitUntil(until), _) => {
+                let next = (self.session.now() + STEP).min(*until);
+                self.session.advance(next);
+                if next < *until {
+                    self.tasks.push(Task::WaitUntil(*until));
+                }
+                self.session.check_room().is_ok()
+            }
+            (Task::KeepChanged, _) => {
+                self.changed = self.session.clone();
+                true
+            }
+            // A refused command would make a survival meaningless.
+            (Task::Attack(index), _) => self.session.apply(cluster.attack[*index].command.clone()).is_ok(),
+            (Task::JudgeAttack, Goal::Writes(_)) => self.has_lost_nothing() && self.takes_writes(cluster),
+            (Task::JudgeAttack, Goal::Service(name)) => {
+                self.tasks.extend(self.changed.world.servers_of_service(name).into_iter().map(Task::Kill));
+                self.session.world.lasting_service_trouble(name).is_none()
+                    && self.changed.world.service_trouble(name).is_none()
+            }
+            (Task::Kill(server), Goal::Service(name)) => self.changed.world.single_point(name, *server).is_none(),
+            (Task::Kill(_), Goal::Writes(_)) => unreachable!("only a service is tested with further kills"),
+        }
+    }
+
+    fn has_lost_nothing(&self) -> bool {
+        let is_known =
+            |file| self.session.lost_writes(file).iter().all(|lost| self.changed.lost_writes(file).contains(lost));
+        existing_files(&self.changed).into_iter().all(is_known)
+    }
+
+    /// Whether the changed files take writes while a server is down.
+    fn takes_writes(&self, cluster: &RunningCluster) -> bool {
+        let world = self.changed.copy_of_world();
+        let is_available = |file: FileId| !refuses_writes(&world, &world.ledger_row(file), 1);
+        cluster.affected(&self.changes).into_iter().all(is_available)
+    }
+}
