@@ -7,7 +7,8 @@ pub use replicarium_engine::check::{
     WriteHistory, check_converged,
 };
 pub use replicarium_engine::world::ledger::{
-    Deletion, FileEvidence, Holding, Ledger, LedgerRow, QuorumEvidence, Reach, ServedBy, Share, Verdict, Votes,
+    Deletion, FileEvidence, Holding, Ledger, LedgerRow, QuorumEvidence, Reach, RecoveryStep, ServedBy, ServiceRecovery,
+    ServiceRow, ServiceTrouble, Share, SinglePoint, Verdict, Votes,
 };
 // The names of earlier releases.
 pub use replicarium_engine::check::{ByteCounts as Bytes, Oracle as GroundTruth, WriteHistory as LedgerBook};

@@ -18,6 +18,8 @@ struct DirectoryEntry {
     has_succeeded: bool,
     /// Whether the group is unmanaged. Its members are then fixed, and any of them may take a request.
     is_fixed: bool,
+    /// The lookups since the coordinator last answered in full.
+    unanswered_lookups: u8,
     route: Option<Route>,
     /// Whether the client's own server has the file, in sync or not.
     has_local_copy: bool,
@@ -90,8 +92,9 @@ impl Directory {
     }
 
     pub(super) fn needs_refresh(&self, group: GroupId, now: Time) -> bool {
-        let is_old = |at: Time| now.since(at) >= REFRESH_INTERVAL;
-        self.groups.get(&group).is_some_and(|entry| entry.route.is_some() && entry.asked_at.is_none_or(is_old))
+        let Some(entry) = self.groups.get(&group).filter(|entry| entry.route.is_some()) else { return false };
+        let seeks_leader = (1..=self.coordinators).contains(&entry.unanswered_lookups);
+        seeks_leader || entry.asked_at.is_none_or(|at| now.since(at) >= REFRESH_INTERVAL)
     }
 
     pub(super) fn set_neighbours(&mut self, servers: BTreeSet<ServerId>) {
@@ -134,8 +137,19 @@ impl Directory {
         entry.primary = primary;
         entry.reader = reader;
         entry.members = members;
-        if let Some(route) = &mut entry.route {
-            route.is_unanswered = false;
+        entry.unanswered_lookups = 0;
+    }
+
+    /// Stores a list of instances that may include silent ones, unless the coordinator's leader may still give a better one.
+    pub(super) fn learn_unchecked(&mut self, group: GroupId, primary: Option<ServerId>, members: Vec<ServerId>) {
+        let entry = self.groups.entry(group).or_default();
+        entry.primary = primary;
+        let has_asked_all = entry.unanswered_lookups > self.coordinators;
+        if !has_asked_all {
+            entry.members.retain(|server| members.contains(server));
+        }
+        if has_asked_all || entry.members.is_empty() {
+            entry.members = members;
         }
     }
 
@@ -151,6 +165,23 @@ impl Directory {
             if !entry.is_fixed {
                 entry.members.clear();
             }
+        }
+    }
+
+    /// A timeout may mean that the primary has changed. An instance has looked that up with each retry of its read, so
+    /// it keeps what it knows in case the coordinator is down.
+    pub(super) fn on_time_out(&mut self, group: GroupId, asked: Option<ServerId>) {
+        if self.home.is_some() {
+            self.on_no_answer(group, asked);
+        } else {
+            self.forget(group);
+        }
+    }
+
+    /// An instance's file should exist, so the server that lacks it may have left the group.
+    pub(super) fn on_not_found(&mut self, group: GroupId) {
+        if self.home.is_some() && !self.is_fixed(group) {
+            self.forget(group);
         }
     }
 
@@ -174,9 +205,13 @@ impl Directory {
     }
 
     /// A member did not answer. In an unmanaged group, another one is tried next.
-    pub(super) fn on_no_answer(&mut self, group: GroupId) {
+    ///
+    /// An instance keeps the leader that it knows until that is the silent one. Each of its many retries would otherwise
+    /// start the search again.
+    pub(super) fn on_no_answer(&mut self, group: GroupId, asked: Option<ServerId>) {
+        let is_instance = self.home.is_some();
         if let Some(entry) = self.groups.get_mut(&group).filter(|entry| entry.is_fixed) {
-            entry.primary = None;
+            entry.primary.take_if(|leader| !is_instance || asked == Some(*leader));
         }
     }
 
@@ -234,7 +269,8 @@ impl Directory {
     /// The coordinator node to ask about a group, unless one was asked recently.
     ///
     /// Moves on to the next node if the last one didn't answer, or if no request has succeeded since. A partitioned
-    /// node may keep naming a primary that is gone. A router needs more than a success, which any one instance gives it.
+    /// node may keep naming a primary that is gone. A success isn't enough for a router or an instance, since their
+    /// requests go to several servers, and any one of those can give it.
     pub(super) fn coordinator_to_ask(&mut self, group: GroupId, now: Time, again_after: Span) -> Option<CoordinatorId> {
         let entry = self.groups.entry(group).or_default();
         let again_after = if entry.route.is_some() { again_after.min(REFRESH_INTERVAL) } else { again_after };
@@ -242,18 +278,17 @@ impl Directory {
         if waits || entry.is_fixed || self.coordinators == 0 {
             return None;
         }
-        let is_trusted =
-            entry.has_succeeded && entry.route.is_none_or(|route| !route.is_unanswered && !route.is_doubted);
-        if let Some(route) = &mut entry.route {
-            route.is_unanswered = true;
-            route.is_doubted = false;
-        }
+        let is_doubted = entry.route.as_mut().is_some_and(|route| core::mem::take(&mut route.is_doubted));
+        let needs_answer = entry.route.is_some() || self.home.is_some();
+        let is_trusted = entry.has_succeeded && !is_doubted && (!needs_answer || entry.unanswered_lookups == 0);
+        entry.unanswered_lookups = entry.unanswered_lookups.saturating_add(1);
+        let next = entry.route.as_mut().map_or(&mut self.next_coordinator, |route| &mut route.next_coordinator);
         if entry.asked_at.is_some() && !is_trusted {
-            self.next_coordinator = (self.next_coordinator + 1) % self.coordinators;
+            *next = (*next + 1) % self.coordinators;
         }
         entry.asked_at = Some(now);
         entry.has_succeeded = false;
-        Some(CoordinatorId(self.next_coordinator + 1))
+        Some(CoordinatorId(*next + 1))
     }
 }
 
@@ -266,6 +301,29 @@ mod tests {
 
     fn servers(numbers: &[u16]) -> Vec<ServerId> {
         numbers.iter().copied().map(ServerId).collect()
+    }
+
+    #[test]
+    fn a_success_is_no_reason_for_an_instance_to_ask_a_silent_coordinator_node_again() {
+        let mut directory = Directory::new(3).on_server(ServerId(1));
+        let asked = [0, 1, 2].map(|second| {
+            directory.on_success(GROUP);
+            directory.coordinator_to_ask(GROUP, Time::from_millis(1_000 * second), AGAIN_AFTER)
+        });
+        assert_eq!(asked, [1, 2, 3].map(|node| Some(CoordinatorId(node))));
+    }
+
+    #[test]
+    fn a_router_takes_unchecked_instances_only_once_every_node_has_had_its_turn() {
+        let mut directory = Directory::new(3);
+        directory.set_route(GROUP, Span::ZERO);
+        directory.learn(GROUP, None, None, servers(&[2]));
+        let knows_silent = [0, 1, 2, 3].map(|second| {
+            directory.coordinator_to_ask(GROUP, Time::from_millis(1_000 * second), AGAIN_AFTER);
+            directory.learn_unchecked(GROUP, None, servers(&[1, 2]));
+            directory.knows_member(GROUP, ServerId(1))
+        });
+        assert_eq!(knows_silent, [false, false, false, true]);
     }
 
     #[test]

@@ -319,6 +319,10 @@ impl Client {
                 self.directory.learn(group, primary, reader, members);
                 self.drive(now, Some(group), effects);
             }
+            ClientMessage::UncheckedInstances { group, primary, members } => {
+                self.directory.learn_unchecked(group, primary, members);
+                self.drive(now, Some(group), effects);
+            }
             ClientMessage::Answer { operation, sending, answer } => {
                 if let (Answer::DiskFull, NodeId::Server(server)) = (&answer, from) {
                     self.directory.on_failure(server);
@@ -348,9 +352,8 @@ impl Client {
             if let Some(pending) = self.pending.remove(&operation) {
                 match pending.target {
                     Target::Group(group, _) if self.directory.route(group).is_some() => self.directory.doubt(group),
-                    // A timeout may mean that the primary has changed.
                     Target::Group(group, _) => {
-                        self.directory.forget(group);
+                        self.directory.on_time_out(group, pending.asked);
                         if let Some(server) = pending.asked.filter(|_| pending.sendings == 1) {
                             self.directory.on_failure(server);
                         }
@@ -435,6 +438,11 @@ impl Client {
                 self.directory.learn_leader(group, leader);
             }
         }
+        if let (Target::Group(group, ReadTarget::Nearest | ReadTarget::Any), Outcome::Found(None)) =
+            (pending.target, &outcome)
+        {
+            self.directory.on_not_found(group);
+        }
         self.pending.remove(&operation);
         effects.push(ClientEffect::End { operation, outcome });
     }
@@ -482,7 +490,7 @@ impl Client {
             }
             Target::Group(group, read_target) => {
                 if repeated {
-                    self.directory.on_no_answer(group);
+                    self.directory.on_no_answer(group, pending.asked);
                 }
                 let turn = operation.0 + u64::from(pending.attempts);
                 // If any member will do, don't retry the nearest one, which didn't answer.

@@ -11,9 +11,9 @@ pub(super) struct Route {
     turn: u64,
     /// How long a call can wait in an instance's queue.
     pub queue_wait: Span,
-    /// Whether the coordinator has yet to answer the last lookup.
-    pub is_unanswered: bool,
-    /// Whether an instance has left a call unanswered since that lookup.
+    /// The coordinator node to ask, counted from 0. If routers shared it, they could keep skipping the same node.
+    pub next_coordinator: u8,
+    /// Whether an instance has left a call unanswered since the last lookup.
     pub is_doubted: bool,
 }
 

@@ -139,6 +139,15 @@ pub enum ClientMessage {
         /// The options.
         options: OperationOptions,
     },
+    /// Coordinator → client, about a service's instances. This node doesn't lead, so it can't tell which are silent.
+    UncheckedInstances {
+        /// The service's group.
+        group: GroupId,
+        /// Its primary, if there is one.
+        primary: Option<ServerId>,
+        /// All its instances.
+        members: Vec<ServerId>,
+    },
 }
 
 impl ClientMessage {
@@ -149,7 +158,9 @@ impl ClientMessage {
             Self::Request { operation, sending, request }
             | Self::CausalRequest { operation, sending, request, .. }
             | Self::RequestWith { operation, sending, request, .. } => Some((*operation, *sending, request)),
-            Self::Answer { .. } | Self::WhoIsPrimary(_) | Self::PrimaryIs { .. } => None,
+            Self::Answer { .. } | Self::WhoIsPrimary(_) | Self::PrimaryIs { .. } | Self::UncheckedInstances { .. } => {
+                None
+            }
         }
     }
 }
@@ -179,7 +190,7 @@ impl Payload for ClientMessage {
             }
             Self::Answer { answer, .. } => Cargo { version: answer.version(), ..Cargo::plain(MessageKind::Answer) },
             Self::WhoIsPrimary(_) => Cargo::plain(MessageKind::Request),
-            Self::PrimaryIs { .. } => Cargo::plain(MessageKind::Answer),
+            Self::PrimaryIs { .. } | Self::UncheckedInstances { .. } => Cargo::plain(MessageKind::Answer),
         }
     }
 

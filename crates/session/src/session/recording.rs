@@ -5,7 +5,7 @@ use replicarium_engine::text::shortened;
 
 /// Identifies the engine in links, saved runs and submissions: the package's version, then a digest of the golden
 /// traces. A test fails until the digest matches them.
-pub const ENGINE_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+1aa9d116");
+pub const ENGINE_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+d6fe5159");
 
 /// The engine that recorded a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -616,9 +616,14 @@ impl Coordinator {
         let primary = if self.is_electing(group) { None } else { membership.and_then(|membership| membership.primary) };
         let mut members: Vec<ServerId> =
             membership.map(|membership| membership.in_sync.iter().copied().collect()).unwrap_or_default();
+        let is_health_checked = self.configuration.health_checked.contains(&group);
+        if is_health_checked && self.controller.is_none() {
+            let message = ClientMessage::UncheckedInstances { group, primary, members };
+            return out.effects.push(CoordinatorEffect::Answer { client, message });
+        }
         let is_heard = |server: &ServerId| self.suspects().all(|suspect| suspect != *server);
         // If all are suspected, the fault may be in the coordinator's own links.
-        if self.configuration.health_checked.contains(&group) && members.iter().any(is_heard) {
+        if is_health_checked && members.iter().any(is_heard) {
             members.retain(is_heard);
         }
         let message = ClientMessage::PrimaryIs { group, primary, reader: self.reader(group), members };

@@ -9,6 +9,10 @@ use crate::sim::{FileId, GroupId, OperationId, ServerId};
 use crate::text::listed;
 use crate::world::requests::operations::Operation;
 
+fn unreachable(servers: &[ServerId]) -> Statement {
+    say!["no client ", ("can", "could"), " reach ", Statement::quote(listed(servers))]
+}
+
 impl Assessor<'_> {
     /// Why no instance can take a client's call now.
     pub fn service_outage(&self, group: GroupId) -> Option<Statement> {
@@ -17,7 +21,12 @@ impl Assessor<'_> {
             return None;
         }
         if !active.is_empty() {
-            return Some(say!["no client ", ("can", "could"), " reach ", Statement::quote(listed(&active))]);
+            return Some(unreachable(&active));
+        }
+        let mut running = self.cluster.instance_servers(group);
+        running.retain(|server| self.cluster.servers.is_up(*server));
+        if !running.is_empty() && !running.iter().any(|server| self.cluster.has_client(*server)) {
+            return Some(unreachable(&running));
         }
         let is_starting = || {
             if self.cluster.has_coordinator_majority() {

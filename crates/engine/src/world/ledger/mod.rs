@@ -24,4 +24,6 @@ pub use super::assessment::quorums::QuorumEvidence;
 pub use super::assessment::verdict::Verdict;
 pub use super::cluster::leaders::Votes;
 pub use rows::{Ledger, LedgerRow};
-pub use services::{ROUTER_ASSUMPTION, Recovery, ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint};
+pub use services::{
+    ROUTER_ASSUMPTION, RecoveryStep, ServiceRecovery, ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint,
+};

@@ -2,8 +2,8 @@
 
 use core::fmt;
 
-use crate::sim::ServerId;
-use crate::world::command::Command;
+use crate::sim::{Content, ServerId};
+use crate::world::command::{Command, Placement};
 use crate::world::membership::advice::Advice;
 
 /// What every verdict about a service's single points of failure rests on.
@@ -66,13 +66,50 @@ impl ServiceTrouble {
 /// How an outage or an overload has ended in copies of the world.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Recovery {
+pub enum ServiceRecovery {
     /// Nobody has to act.
     ByItself,
-    /// These commands end it, if the cluster can settle after each.
-    After(Vec<Command>),
+    /// These steps end it, if the cluster can settle after each.
+    After(Vec<RecoveryStep>),
     /// Nothing that was tried ends it.
     NotFound,
+}
+
+impl ServiceRecovery {
+    /// The advice up to the first step that is none.
+    pub fn advice(&self) -> impl Iterator<Item = &Advice> {
+        let steps = if let Self::After(steps) = self { &steps[..] } else { &[] };
+        steps.iter().map_while(RecoveryStep::advice)
+    }
+}
+
+/// One action of an operator.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RecoveryStep {
+    /// Follow this advice.
+    Follow(Advice),
+    /// Write the file of this name again.
+    Rewrite(String),
+}
+
+impl RecoveryStep {
+    /// The command that takes the step. A rewrite gives the file a sample text.
+    #[must_use]
+    pub fn command(&self) -> Command {
+        match self {
+            Self::Follow(advice) => advice.command(),
+            Self::Rewrite(file) => Command::Write {
+                file: file.clone(),
+                content: Content::new(b"Written again"),
+                placement: Placement::EveryServer,
+            },
+        }
+    }
+
+    pub(crate) fn advice(&self) -> Option<&Advice> {
+        if let Self::Follow(advice) = self { Some(advice) } else { None }
+    }
 }
 
 /// A server whose kill stops or overloads a service, as a trial has shown.
@@ -99,7 +136,7 @@ pub struct ServiceRow {
     /// write the service's file again.
     pub advice: Option<Advice>,
     /// How its trouble ends, if it is down or overloaded.
-    pub recovery: Option<Recovery>,
+    pub recovery: Option<ServiceRecovery>,
     /// The single points of failure. Under overload they are the kills that stop it, and none is tried while it is down.
     pub single_points: Vec<SinglePoint>,
 }

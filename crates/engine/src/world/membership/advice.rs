@@ -113,9 +113,15 @@ pub struct Advice {
     pub intervention: Intervention,
     /// Whether no write can get past the blocked replica.
     pub(crate) blocks_writes: bool,
+    /// Whether the server to promote has no part in the file's group, so that a promotion for all files would skip it.
+    pub(crate) promotes_outsider: bool,
 }
 
 impl Advice {
+    pub(crate) fn new(file: &str, blocker: Blocker, intervention: Intervention) -> Self {
+        Self { file: file.to_owned(), blocker, intervention, blocks_writes: false, promotes_outsider: false }
+    }
+
     /// The command that follows the advice.
     #[must_use]
     pub fn command(&self) -> Command {
@@ -156,11 +162,11 @@ impl Advice {
 
     /// The action, with the name of the file that gets more copies or another primary.
     pub(crate) fn instruction(&self) -> String {
+        let for_one_file = || format!("{} for {} alone, with the command take_over", self.intervention, self.file);
         match self.intervention {
             Intervention::RaiseCopies(count) => format!("Keep {count} copies of {}", self.file),
-            Intervention::ForceConfiguration(..) => {
-                format!("{} for {} alone, with the command take_over", self.intervention, self.file)
-            }
+            Intervention::ForceConfiguration(..) => for_one_file(),
+            Intervention::Promote(..) if self.promotes_outsider => for_one_file(),
             other => other.to_string(),
         }
     }

@@ -64,12 +64,7 @@ impl Planner<'_> {
             let is_known = !self.cluster.description(group).has(Property::Opaque);
             let Stall { blocker, intervention } =
                 self.stall_of_peers(file, group).or_else(|| self.vacancy_on_ring(file, group)).filter(|_| is_known)?;
-            return Some(Advice {
-                file: self.cluster.file_name(file).to_owned(),
-                blocker,
-                intervention,
-                blocks_writes: false,
-            });
+            return Some(Advice::new(self.cluster.file_name(file), blocker, intervention));
         }
         let unformed = || GroupStatus::from(&Membership::default());
         let status = self.cluster.group_status(group).unwrap_or_else(unformed);
@@ -105,7 +100,11 @@ impl Planner<'_> {
             .or_else(|| self.vacancy_on_ring(file, group))?;
         let blocks_writes = self.cluster.reads_at_tail(group)
             && matches!(intervention, Intervention::RepairDisk(server) | Intervention::DropCopy(server, _) | Intervention::RemoveFull(server) if status.members.contains(&server));
-        Some(Advice { file: self.cluster.file_name(file).to_owned(), blocker, intervention, blocks_writes })
+        let is_outsider = |server| status.servers().all(|member| member != server);
+        let promotes_outsider = matches!(intervention, Intervention::Promote(server, _) if is_outsider(server))
+            && matches!(self.cluster.catalogue.spec(group)?.placement, GroupPlacement::Ring { .. });
+        let advice = Advice::new(self.cluster.file_name(file), blocker, intervention);
+        Some(Advice { blocks_writes, promotes_outsider, ..advice })
     }
 
     /// A chain takes in a new server before it can know that its disk is faulty, or that clients can't reach it.

@@ -68,7 +68,9 @@ impl Planner<'_> {
     fn has_recent_calls(&self, server: ServerId) -> bool {
         let quiet = self.cluster.settings.timing().units(QUIET_UNITS);
         let since = Time::from_micros(self.assessor.now.as_micros().saturating_sub(quiet.as_micros()));
-        self.cluster.servers.is_up(server) && self.cluster.services.has_calls_since(server, since)
+        let mut throttled = self.cluster.services.all.values().filter(|service| service.is_throttled);
+        throttled.any(|service| self.cluster.takes_calls(server, service.group))
+            || (self.cluster.servers.is_up(server) && self.cluster.services.has_calls_since(server, since))
     }
 
     /// A leaving server that no file needs, but that a group without data can't let go because other servers are away.

@@ -178,6 +178,6 @@ impl Planner<'_> {
     }
 
     fn advice_on(&self, file: FileId, blocker: Blocker, intervention: Intervention) -> Advice {
-        Advice { file: self.cluster.file_name(file).to_owned(), blocker, intervention, blocks_writes: false }
+        Advice::new(self.cluster.file_name(file), blocker, intervention)
     }
 }

@@ -52,10 +52,20 @@ impl World {
         call
     }
 
+    /// Limits each service's traffic to so many calls per second.
+    pub(crate) fn throttle_traffic(&mut self, limit: u32) {
+        for (service, state) in &mut self.cluster.services.all {
+            if let Some(next) = state.throttle(limit, self.now) {
+                self.queue.push(next, Due::Traffic(*service));
+            }
+        }
+    }
+
     /// Stops the traffic, and drops every call and the reads for it.
     pub(crate) fn forget_calls(&mut self) {
         self.cluster.clients.forget_calls();
-        self.cluster.services.silence();
+        self.cluster.services.stop_traffic();
+        self.cluster.services.drop_calls();
         self.requests.forget_open_calls();
     }
 

@@ -318,8 +318,14 @@ impl World {
     /// Stops all clients: their workloads end, and late answers are ignored. Nothing more is acknowledged for the
     /// operations that were pending, and a running restore stops.
     pub fn silence_clients(&mut self) {
+        self.cluster.services.stop_traffic();
+        self.silence_writers();
+    }
+
+    /// The same, except that the services' traffic continues with new calls.
+    pub(crate) fn silence_writers(&mut self) {
         self.cluster.clients.silence();
-        self.cluster.services.silence();
+        self.cluster.services.drop_calls();
         self.requests.forget_open();
         self.backups.abandon_restore();
     }

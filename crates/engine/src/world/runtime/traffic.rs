@@ -189,7 +189,14 @@ impl World {
             (None, Packet::Control(ControlMessage::PartIn { groups, membership, incarnation })) => {
                 self.drop_other_groups(id, groups, *membership, *incarnation);
             }
-            (_, Packet::Client(message @ (ClientMessage::Answer { .. } | ClientMessage::PrimaryIs { .. }))) => {
+            (
+                _,
+                Packet::Client(
+                    message @ (ClientMessage::Answer { .. }
+                    | ClientMessage::PrimaryIs { .. }
+                    | ClientMessage::UncheckedInstances { .. }),
+                ),
+            ) => {
                 self.with_reader(id, |reader, now, effects| reader.on_message(now, from, message.clone(), effects));
             }
             (Some(group), Packet::Client(message)) if self.queues_calls(group) => {
@@ -221,9 +228,9 @@ impl World {
     fn handle_in_group(&mut self, id: ServerId, from: NodeId, group: GroupId, packet: Packet) {
         let is_managed = self.cluster.catalogue.protocol(group).is_some_and(ProtocolKind::is_managed);
         if let Packet::Client(message) = &packet
-            && let Some((operation, sending, Request::Change { file, .. })) = message.request()
-            && is_managed
-            && self.planner().has_restarted_elsewhere(*file, group, id)
+            && let Some((operation, sending, Request::Change { file, change, .. })) = message.request()
+            && (self.planner().refuses_change(id, group, change)
+                || (is_managed && self.planner().has_restarted_elsewhere(*file, group, id)))
         {
             let answer = ClientMessage::Answer { operation, sending: Some(sending), answer: Answer::NotPrimary };
             return self.send(id.into(), from, Some(group), answer.into());
@@ -234,13 +241,6 @@ impl World {
         {
             let name = self.cluster.catalogue.name_shared(*file);
             self.with_instance(id, group, Input::FileName(*file, &name));
-        }
-        if let Packet::Client(message) = &packet
-            && let Some((operation, sending, Request::Change { change, .. })) = message.request()
-            && self.planner().refuses_change(id, group, change)
-        {
-            let answer = ClientMessage::Answer { operation, sending: Some(sending), answer: Answer::NotPrimary };
-            return self.send(id.into(), from, Some(group), answer.into());
         }
         match (packet, from) {
             (Packet::Client(ClientMessage::Request { operation, sending, request }), _) => {

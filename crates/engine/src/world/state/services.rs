@@ -19,7 +19,18 @@ pub(crate) struct ServiceState {
     /// It remains when the clients are silenced, so that a trial knows the demand.
     pub calls_per_second: u32,
     traffic: Option<Generator>,
+    /// Whether a trial has lowered its traffic, which would otherwise leave no instance idle.
+    pub is_throttled: bool,
     pub queues: BTreeMap<ServerId, CallQueue>,
+}
+
+fn steady(calls_per_second: u32) -> Workload {
+    Workload {
+        rate_per_second_hundredths: calls_per_second * 100,
+        arrivals: Arrivals::Steady,
+        files: 1,
+        ..Workload::default()
+    }
 }
 
 impl ServiceState {
@@ -33,6 +44,7 @@ impl ServiceState {
             queue: DEFAULT_QUEUE,
             calls_per_second: 0,
             traffic: None,
+            is_throttled: false,
             queues: BTreeMap::new(),
         }
     }
@@ -54,15 +66,18 @@ impl ServiceState {
         streams: Streams,
         now: Time,
     ) -> Option<Time> {
-        let workload = Workload {
-            rate_per_second_hundredths: calls_per_second * 100,
-            arrivals: Arrivals::Steady,
-            files: 1,
-            ..Workload::default()
-        };
+        let workload = steady(calls_per_second);
         self.calls_per_second = calls_per_second;
         let traffic = self.traffic.get_or_insert_with(|| Generator::new(workload, streams, client, now));
         traffic.change(workload, now);
+        traffic.next_at()
+    }
+
+    /// Sends at most so many calls per second, although the service keeps its rate. Returns the time of the next call.
+    pub fn throttle(&mut self, limit: u32, now: Time) -> Option<Time> {
+        let traffic = self.traffic.as_mut().filter(|_| self.calls_per_second > limit)?;
+        self.is_throttled = true;
+        traffic.change(steady(limit), now);
         traffic.next_at()
     }
 
@@ -102,11 +117,11 @@ impl Services {
         self.all.values().filter_map(|service| service.queues.get(&server)).any(|queue| !queue.is_idle_since(since))
     }
 
-    /// Stops the traffic, and drops every call.
-    pub fn silence(&mut self) {
-        for service in self.all.values_mut() {
-            service.traffic = None;
-            service.queues.clear();
-        }
+    pub fn stop_traffic(&mut self) {
+        self.all.values_mut().for_each(|service| service.traffic = None);
+    }
+
+    pub fn drop_calls(&mut self) {
+        self.all.values_mut().for_each(|service| service.queues.clear());
     }
 }

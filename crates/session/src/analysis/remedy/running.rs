@@ -22,7 +22,7 @@ pub(crate) enum Goal {
     /// The acknowledged writes of all files. The attack loses some of these files.
     Writes(Vec<String>),
     /// Every visitor of this service gets a page.
-    Service(String),
+    Calls(String),
 }
 
 /// A running cluster, and the attack that it has to survive.
@@ -47,12 +47,12 @@ impl RunningCluster {
     pub fn candidates(&self) -> Vec<Vec<RemedyChange>> {
         match self.goal {
             Goal::Writes(_) => self.candidates_for_writes(),
-            Goal::Service(_) => self.service().map(|service| self.candidates_for_service(&service)).unwrap_or_default(),
+            Goal::Calls(_) => self.service().map(|service| self.candidates_for_service(&service)).unwrap_or_default(),
         }
     }
 
     fn service(&self) -> Option<ServiceDescription> {
-        let Goal::Service(name) = &self.goal else { return None };
+        let Goal::Calls(name) = &self.goal else { return None };
         self.session.world.describe_service(name)
     }
 
@@ -138,7 +138,7 @@ impl RunningCluster {
         let mut files = existing_files(&self.session);
         files.retain(|file| match &self.goal {
             Goal::Writes(lost) => has_rule || lost.iter().any(|name| name == self.session.file_name(*file)),
-            Goal::Service(_) => self.service().is_some_and(|service| service.reads == Some(*file)),
+            Goal::Calls(_) => self.service().is_some_and(|service| service.reads == Some(*file)),
         });
         files
     }

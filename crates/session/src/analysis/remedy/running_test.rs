@@ -82,12 +82,12 @@ impl RunningTest {
             // A refused command would make a survival meaningless.
             (Task::Attack(index), _) => self.session.apply(cluster.attack[*index].command.clone()).is_ok(),
             (Task::JudgeAttack, Goal::Writes(_)) => self.has_lost_nothing() && self.takes_writes(cluster),
-            (Task::JudgeAttack, Goal::Service(name)) => {
+            (Task::JudgeAttack, Goal::Calls(name)) => {
                 self.tasks.extend(self.changed.world.servers_of_service(name).into_iter().map(Task::Kill));
                 self.session.world.lasting_service_trouble(name).is_none()
                     && self.changed.world.service_trouble(name).is_none()
             }
-            (Task::Kill(server), Goal::Service(name)) => self.changed.world.single_point(name, *server).is_none(),
+            (Task::Kill(server), Goal::Calls(name)) => self.changed.world.single_point(name, *server).is_none(),
             (Task::Kill(_), Goal::Writes(_)) => unreachable!("only a service is tested with further kills"),
         }
     }

@@ -124,10 +124,14 @@ impl Origin {
         targets.truncate(TARGETS_LIMIT);
         // The one with the fewest copies is the most likely to fail.
         targets.sort_by_key(|target| target.roles.members.len());
-        if targets.iter().any(|target| target.file.is_none()) {
+        let can_overload = targets.iter().any(|target| overloadable.contains(&target.name));
+        if can_overload && settings.goals.contains(&SearchGoal::Overload) {
+            notes.push(format!(
+                "A service was allowed to be down while the faults lasted, but not overloaded. {ROUTER_ASSUMPTION}"
+            ));
+        } else if targets.iter().any(|target| target.file.is_none()) {
             notes.push(format!("A service only had to answer again once the faults had ended. {ROUTER_ASSUMPTION}"));
         }
-        let can_overload = targets.iter().any(|target| overloadable.contains(&target.name));
         if !can_overload && settings.goals == [SearchGoal::Overload] {
             return Err(SearchError::NoCapacity);
         }
@@ -158,6 +162,7 @@ impl Origin {
                 }
         };
         let kinds = possible_faults(world, settings, &targets)?;
+        let has_traffic = services(world).any(|service| service.calls_per_second > 0);
         Ok(Self {
             goals: SearchGoal::ALL.iter().copied().filter(is_checked).collect(),
             faults: if kinds.is_empty() { 0 } else { settings.faults },
@@ -176,7 +181,7 @@ impl Origin {
             settling: settling_time(world).min(settling_limit(world)),
             first_event,
             repairs: repairs_of(&session),
-            has_traffic: services(world).any(|service| service.calls_per_second > 0),
+            has_traffic,
             resumed_traffic,
             history,
             targets,

@@ -211,7 +211,7 @@ impl RemedySearch {
         service: &str,
         servers_limit: usize,
     ) -> Self {
-        let goal = Goal::Service(service.to_owned());
+        let goal = Goal::Calls(service.to_owned());
         let cluster = RunningCluster { session: session.clone(), attack, goal, servers_limit };
         let settings = SearchSettings { goals: vec![SearchGoal::Outage], ..SearchSettings::default() };
         Self::against_attack(cluster, service.to_owned(), settings)
@@ -373,7 +373,7 @@ impl RemedySearch {
             return Some(ControlFlow::Continue(RemedyStage::Attacking(test)));
         };
         let survivor = survivor?;
-        if let Goal::Service(service) = &cluster.goal {
+        if let Goal::Calls(service) = &cluster.goal {
             let reconfiguration = cluster.reconfiguration(changes)?;
             return Some(ControlFlow::Break(Verdict::Works(SearchRemedy {
                 changes: changes.to_vec(),

@@ -117,6 +117,7 @@ impl Shrinker {
         }
         // The ending begins where it did, whichever commands are removed.
         if ending == ScheduleEnd::Probe
+            && self.goal != Some(SearchGoal::Overload)
             && let Some(first) = all.get(self.best.decided)
         {
             decisions.push(Decision::Wait(ScheduledWait::Until(first.at)));

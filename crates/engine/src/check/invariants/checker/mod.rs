@@ -61,7 +61,9 @@ impl Checker {
                 self.on_disk_lost(world, event, server);
             }
             if last_loss == Some(place) {
-                damaged.iter().for_each(|group| self.check_kept_of(world, event, *group));
+                for group in &damaged {
+                    self.check_kept_of(world, event, *group);
+                }
             }
         }
     }

@@ -326,6 +326,7 @@ impl CallTrial {
     }
 }
 
-fn of_some_calls(trouble: ServiceTrouble) -> ServiceTrouble {
-    ServiceTrouble { cause: format!("some calls fail, because {}", trouble.cause), ..trouble }
+fn of_some_calls(mut trouble: ServiceTrouble) -> ServiceTrouble {
+    trouble.cause.insert_str(0, "some calls fail, because ");
+    trouble
 }

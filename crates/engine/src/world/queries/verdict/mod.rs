@@ -24,6 +24,9 @@ const ELECTIONS: Span = Span::from_millis(1_000);
 /// The longest wait for a failover or an answer. A service that takes longer counts as down.
 const WAIT_LIMIT: Span = Span::from_millis(120_000);
 
+/// The calls per second that continue while a trial waits. Routers and instances learn from calls, and also forget.
+const WAITING_TRAFFIC: u32 = 20;
+
 /// The services that are down or overloaded, by name.
 type Troubles = BTreeMap<String, ServiceTrouble>;
 
@@ -106,6 +109,7 @@ impl World {
         kills: &mut KillTrials<'_>,
     ) -> ServiceRow {
         let plan = self.recovery_plan(&service.name, left_alone);
+        let advice = plan.advice().next().cloned();
         let mut single_points = Vec::new();
         if trouble.verdict == ServiceVerdict::Overloaded {
             single_points = kills.of_service(service).single_points;
@@ -117,8 +121,8 @@ impl World {
             name: service.name.clone(),
             verdict: trouble.verdict,
             reason: sentences.join(" "),
-            advice: plan.first_advice(),
-            recovery: Some(plan.into()),
+            advice,
+            recovery: Some(plan),
             single_points,
         }
     }
@@ -139,7 +143,23 @@ impl World {
     }
 
     fn present_troubles(&self) -> Troubles {
-        self.trial().try_calls(CLIENT, self.thorough_sample())
+        let mut troubles = self.trial().try_calls(CLIENT, self.thorough_sample());
+        if troubles.len() < self.service_names().count() && self.may_get_worse() {
+            let mut later = self.trial();
+            later.wait_for_failover();
+            for (name, trouble) in later.lasting_troubles(CLIENT, self.thorough_sample()) {
+                troubles.entry(name).or_insert(trouble);
+            }
+        }
+        troubles
+    }
+
+    /// A fault or a removal may not have shown its effect yet, which is the case while a lease still holds.
+    fn may_get_worse(&self) -> bool {
+        let cluster = &self.cluster;
+        cluster.coordinators.running().count() < cluster.coordinators.ids().count()
+            || cluster.network.cuts().next().is_some()
+            || cluster.servers.ids().any(|server| !cluster.servers.is_up(server) || !self.is_staying(server))
     }
 
     /// A cut link can make leaders come and go, so that calls fail only now and then.
@@ -150,23 +170,23 @@ impl World {
     fn troubles_after_kill(&self, server: ServerId) -> Troubles {
         let mut trial = self.trial();
         // A write could bring back a file that the kill destroys.
-        trial.silence_clients();
+        trial.silence_writers();
         trial.apply(Command::Kill { server }).expect("a server that has not been killed can be");
         trial.wait_for_failover();
         trial.lasting_troubles(CLIENT, Sample::Short)
     }
 
-    /// A copy of the world in which no call is under way, and no instance is replaced.
+    /// A copy of the world in which no instance is replaced.
     fn trial(&self) -> Self {
-        let mut trial = self.without_calls();
+        let mut trial = self.with_light_traffic();
         trial.stop_replacing_instances();
         trial
     }
 
-    fn without_calls(&self) -> Self {
+    fn with_light_traffic(&self) -> Self {
         let mut copy = self.clone();
         copy.drop_events();
-        copy.forget_calls();
+        copy.throttle_traffic(WAITING_TRAFFIC);
         // Workloads matter to a call only if it has to wait for them.
         if copy.settings().service_time == Span::ZERO {
             copy.cluster.clients.stop_workloads();

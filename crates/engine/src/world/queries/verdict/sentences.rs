@@ -1,12 +1,13 @@
 //! The sentences of a service's line in the ledger.
 
 use super::kills::TriedKills;
-use super::recovery::{Plan, Step};
 use crate::client::Outcome;
 use crate::sim::ServerId;
 use crate::text::{listed, listed_with};
 use crate::world::engine::World;
-use crate::world::ledger::services::{ROUTER_ASSUMPTION, ServiceTrouble, ServiceVerdict, SinglePoint};
+use crate::world::ledger::services::{
+    ROUTER_ASSUMPTION, RecoveryStep, ServiceRecovery, ServiceTrouble, ServiceVerdict, SinglePoint,
+};
 use crate::world::membership::advice::{Advice, Blocker, Intervention};
 use crate::world::view::service::ServiceDescription;
 
@@ -17,7 +18,7 @@ impl World {
         service: &ServiceDescription,
         trouble: &ServiceTrouble,
         lasting: Option<&ServiceTrouble>,
-        plan: &Plan,
+        plan: &ServiceRecovery,
     ) -> Vec<String> {
         let mut sentences = vec![format!("{} is {}: {}.", service.name, trouble.verdict, trouble.cause)];
         let subject = self.awaited(service).map_or_else(|| "It".to_owned(), |what| format!("It waits for {what}, and"));
@@ -30,8 +31,10 @@ impl World {
         }
         sentences.extend(needed_instances(service, lasting));
         match plan {
-            Plan::Steps(steps) => sentences.extend(self.instructions(service, steps)),
-            Plan::ByItself | Plan::NotFound => sentences.push("None of the tested repairs ends this.".to_owned()),
+            ServiceRecovery::After(steps) => sentences.extend(self.instructions(service, steps)),
+            ServiceRecovery::ByItself | ServiceRecovery::NotFound => {
+                sentences.push("None of the tested repairs ends this.".to_owned());
+            }
         }
         sentences
     }
@@ -45,15 +48,17 @@ impl World {
         self.awaited_replacement(service.id).map(|killed| format!("a new instance in place of the one on {killed}"))
     }
 
-    fn instructions(&self, service: &ServiceDescription, steps: &[Step]) -> Vec<String> {
+    fn instructions(&self, service: &ServiceDescription, steps: &[RecoveryStep]) -> Vec<String> {
         let is_restorable = service.reads.is_some_and(|file| self.restorable(file).is_some());
-        let sentence = |(index, repeats): (usize, &[Step])| match &repeats[0] {
-            Step::Rewrite(file) => {
+        let sentence = |(index, repeats): (usize, &[RecoveryStep])| match &repeats[0] {
+            RecoveryStep::Rewrite(file) => {
                 let restore = if is_restorable { ", or restore it" } else { "" };
                 in_turn(index, &format!("Write {file} again{restore}"))
             }
-            Step::Follow(advice) if index == 0 && repeats.len() == 1 && names_a_wait(advice) => advice.to_string(),
-            Step::Follow(advice) => instruction(index, advice, repeats.len()),
+            RecoveryStep::Follow(advice) if index == 0 && repeats.len() == 1 && names_a_wait(advice) => {
+                advice.to_string()
+            }
+            RecoveryStep::Follow(advice) => instruction(index, advice, repeats.len()),
         };
         steps.chunk_by(|one, next| one == next).enumerate().map(sentence).collect()
     }

@@ -44,8 +44,8 @@ impl ScheduleRun {
         self.phase = match self.schedule.ending {
             ScheduleEnd::Watch(until) => Phase::Watching(until),
             ScheduleEnd::Probe => {
-                self.overloaded = self.continued_to_overload(origin, target);
-                if self.goal == Some(SearchGoal::Overload) || origin.goals == [SearchGoal::Overload] {
+                self.check_overload(origin, target);
+                if self.seeks_only(origin, SearchGoal::Overload) {
                     return self.end(origin, target, None);
                 }
                 self.repair_all();
@@ -137,12 +137,13 @@ impl ScheduleRun {
         is_wanted && target.file.is_some_and(|file| self.session.site_difference(file).is_some())
     }
 
-    fn end(&mut self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) {
+    pub(super) fn end(&mut self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) {
         self.failure = self.judge(origin, target, failed_probe);
         if self.failure.is_none()
-            && let Some(overloaded) = self.overloaded.take()
+            && let Some(overload) = self.overload.take()
         {
-            self.session = *overloaded;
+            self.session = overload.session;
+            self.decided = overload.decided;
             let goal = SearchGoal::Overload;
             self.failure = Some(ReachedGoal { goal, probe: None, is_allowed: true, file: TargetFile::Main });
         }
@@ -151,6 +152,10 @@ impl ScheduleRun {
 
     pub(super) fn seeks(&self, origin: &Origin, goal: SearchGoal) -> bool {
         origin.goals.contains(&goal) && self.goal.is_none_or(|only| only == goal)
+    }
+
+    pub(super) fn seeks_only(&self, origin: &Origin, goal: SearchGoal) -> bool {
+        self.goal == Some(goal) || origin.goals == [goal]
     }
 
     pub(super) fn judge(

@@ -83,8 +83,7 @@ pub(super) struct ScheduleRun {
     /// The server whose answer reached a client last.
     responder: Option<ServerId>,
     spacing: Option<FaultSpacing>,
-    /// The run as it would continue without the final repairs, if its service is then overloaded.
-    overloaded: Option<Box<Session>>,
+    overload: Option<Box<services::Overload>>,
 }
 
 impl ScheduleRun {
@@ -109,7 +108,7 @@ impl ScheduleRun {
             is_idle: false,
             responder: None,
             spacing: origin.apart.map(|gap| FaultSpacing { gap, next_allowed: Time::ZERO }),
-            overloaded: None,
+            overload: None,
         }
     }
 
@@ -190,6 +189,7 @@ impl ScheduleRun {
             }
             Decision::RepairOldest if self.repairs.is_empty() => {}
             Decision::RepairOldest => drop(self.apply(self.repairs[0].clone())),
+            Decision::RepairAll if self.check_overload(origin, target) => self.end(origin, target, None),
             Decision::RepairAll => self.repair_all(),
             Decision::Repeat(command) => drop(self.apply(command)),
         }

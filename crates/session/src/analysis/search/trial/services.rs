@@ -1,5 +1,6 @@
 //! The verdict about a service at the end of a trial.
 
+use replicarium_engine::sim::Span;
 use replicarium_engine::world::ledger::ServiceVerdict;
 
 use super::{SHORT_WAIT_UNITS, ScheduleRun};
@@ -7,17 +8,36 @@ use crate::analysis::search::origin::{Origin, Target};
 use crate::analysis::search::settings::SearchGoal;
 use crate::session::Session;
 
+/// A run as it would continue without its next repairs, in which its service is overloaded.
+#[derive(Clone)]
+pub(super) struct Overload {
+    pub session: Session,
+    /// How many commands led to it.
+    pub decided: usize,
+}
+
 impl ScheduleRun {
-    /// The run once a failover has had its time, if its service is overloaded then.
-    pub(super) fn continued_to_overload(&self, origin: &Origin, target: &Target) -> Option<Box<Session>> {
+    /// Looks for an overload before the faults are repaired. Returns whether that leaves nothing else to look for.
+    pub(super) fn check_overload(&mut self, origin: &Origin, target: &Target) -> bool {
         if target.file.is_some() || !self.seeks(origin, SearchGoal::Overload) {
-            return None;
+            return false;
         }
+        if self.overload.is_none() {
+            let decided = self.commands(origin).len();
+            self.overload =
+                self.continued_to_overload(origin, target).map(|session| Box::new(Overload { session, decided }));
+        }
+        self.overload.is_some() && self.seeks_only(origin, SearchGoal::Overload)
+    }
+
+    /// The run once a failover has had its time, if its service is overloaded then.
+    fn continued_to_overload(&self, origin: &Origin, target: &Target) -> Option<Session> {
         let mut continued = self.session.clone();
-        continued.advance(continued.now() + origin.failover + origin.unit.times(SHORT_WAIT_UNITS));
+        let short_wait = Span::from_micros(origin.unit.as_micros() * SHORT_WAIT_UNITS);
+        continued.advance(continued.now() + origin.failover + short_wait);
         resume_traffic(&mut continued, origin);
         let trouble = continued.world.service_trouble(&target.name)?;
-        (trouble.verdict == ServiceVerdict::Overloaded).then(|| Box::new(continued))
+        (trouble.verdict == ServiceVerdict::Overloaded).then_some(continued)
     }
 
     /// One call that succeeds doesn't show that all do.

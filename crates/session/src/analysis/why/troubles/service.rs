@@ -21,7 +21,7 @@ pub(in crate::analysis) const SOUGHT: Sought = Sought {
     noun: "service overload",
     trouble: Trouble::Overloaded,
     outcome: "{file} is overloaded",
-    expectation: None,
+    expectation: Some("service = {file}\nverdict = \"overloaded\""),
 };
 
 /// A service that is down or overloaded now.
