@@ -26,11 +26,12 @@ impl<'a> Situation<'a> {
 
     /// The advice without a guide. None if the advice about the files applies.
     pub(crate) fn service_advice(&self) -> Option<Advice> {
-        if let Some(advice) = self.end_trouble() {
+        let service = self.board.shown_service()?;
+        let has_visitors = service.calls_per_second > 0;
+        if let Some(advice) = self.end_trouble().filter(|advice| has_visitors || *advice != Advice::default()) {
             return Some(advice);
         }
-        let service = self.board.shown_service()?;
-        if service.calls_per_second == 0 {
+        if !has_visitors {
             return Some(send_visitors(service));
         }
         Some(match self.remove_mark(service, self.verdict(service)?) {

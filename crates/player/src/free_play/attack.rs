@@ -162,7 +162,7 @@ impl AttackRun {
             Phase::Playing { attack, .. } => {
                 let Some(last) = attack.steps.last() else { return };
                 table.board.rows.clone_from(&last.rows);
-                if let Some(Aftermath { services, monitor }) = attack.aftermath.clone() {
+                if let Some(Aftermath { services, monitor }) = attack.aftermath.as_deref().cloned() {
                     table.board.services = services;
                     table.monitor = Some(monitor);
                 }

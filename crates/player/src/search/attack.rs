@@ -45,7 +45,7 @@ pub(crate) struct Attack {
     /// There is at least one.
     pub(crate) steps: Vec<AttackStep>,
     pub(crate) losses: Vec<Loss>,
-    pub(crate) aftermath: Option<Aftermath>,
+    pub(crate) aftermath: Option<Box<Aftermath>>,
 }
 
 impl Attack {

@@ -57,7 +57,7 @@ impl Aftermath {
 pub(super) struct Replay {
     pub(super) steps: Vec<AttackStep>,
     pub(super) losses: Vec<Loss>,
-    pub(super) aftermath: Option<Aftermath>,
+    pub(super) aftermath: Option<Box<Aftermath>>,
     /// Whether the cluster has accepted every command. If not, a survival proves nothing.
     pub(super) is_complete: bool,
 }
@@ -82,7 +82,7 @@ impl Replay {
             if index + 1 == commands.len() {
                 trial.stoppage = stoppage(&session);
                 if trial.stoppage.is_some() {
-                    replay.aftermath = Aftermath::of(&session);
+                    replay.aftermath = Aftermath::of(&session).map(Box::new);
                 }
             }
             let end = commands.get(index + 1).map_or(timed.at + SETTLING, |next| next.at);

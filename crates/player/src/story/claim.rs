@@ -108,7 +108,7 @@ pub enum Claim {
     RefusedVote { voter: ServerId, candidate: ServerId },
 
     /// This service is down or overloaded. Without a trouble, it is neither.
-    Service { name: String, trouble: Option<ServiceVerdict> },
+    OfService { name: String, trouble: Option<ServiceVerdict> },
 }
 
 impl fmt::Display for Claim {

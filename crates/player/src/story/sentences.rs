@@ -11,7 +11,7 @@ use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
 use super::vocabulary::Vocabulary;
 use super::words::{adjustable_name, client_subject, first_sentence, in_plain_words, list, short_name, with_names};
-use super::{Caption, Claim, Tone, answers, consensus, quorums, services, shards, sites};
+use super::{Caption, Claim, Tone, Topic, answers, consensus, quorums, services, shards, sites};
 use crate::action::is_service;
 use crate::verdicts::Verdicts;
 
@@ -56,6 +56,13 @@ pub(super) fn named(mut caption: Caption, session: &Session, view: &View) -> Cap
         caption.parts.iter_mut().for_each(|(_, text)| *text = with_names(text, &names, view));
     }
     caption
+}
+
+/// A sentence for each service that is down or overloaded.
+pub(crate) fn service_troubles(session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
+    let mut caption = Caption { topic: Topic::Summary, parts: Vec::new(), claims: Vec::new() };
+    services::write_troubles(&mut caption, verdicts);
+    named(caption, session, view)
 }
 
 struct Writer<'a> {

@@ -1,12 +1,9 @@
 //! The sentences about services, which come from their verdicts.
 
-use replicarium_engine::world::View;
 use replicarium_engine::world::ledger::ServiceVerdict;
-use replicarium_session::Session;
 
-use super::sentences::named;
 use super::words::{list, short_name};
-use super::{Caption, Claim, Tone, Topic};
+use super::{Caption, Claim, Tone};
 use crate::verdicts::{Outage, Verdict, Verdicts};
 use crate::website::WEBSITE;
 
@@ -24,12 +21,10 @@ pub(super) fn write(caption: &mut Caption, verdicts: &Verdicts) {
 }
 
 /// A sentence for each service that is down or overloaded.
-pub(crate) fn troubles(session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
-    let mut caption = Caption { topic: Topic::Summary, parts: Vec::new(), claims: Vec::new() };
+pub(super) fn write_troubles(caption: &mut Caption, verdicts: &Verdicts) {
     for verdict in verdicts.all().iter().filter(|verdict| !verdict.serves_all()) {
-        state(&mut caption, verdict, verdicts);
+        state(caption, verdict, verdicts);
     }
-    named(caption, session, view)
 }
 
 fn state(caption: &mut Caption, verdict: &Verdict, verdicts: &Verdicts) {
@@ -40,7 +35,7 @@ fn state(caption: &mut Caption, verdict: &Verdict, verdicts: &Verdicts) {
         _ => short_name(name),
     };
     let trouble = Some(verdict.row.verdict).filter(|verdict| *verdict >= ServiceVerdict::Overloaded);
-    caption.claim(Claim::Service { name: name.clone(), trouble });
+    caption.claim(Claim::OfService { name: name.clone(), trouble });
     let predicate = match &verdict.outage {
         Some(Outage::LacksFile) => "is down, because it can't read its file".to_owned(),
         Some(Outage::CutOff(servers)) => {

@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict, SinglePoint};
-use replicarium_engine::world::{Advice, Command, Duty, View};
+use replicarium_engine::world::{Advice, Command, Duty, OperationKind, View};
 use replicarium_session::Session;
 
 use self::basis::Basis;
@@ -93,7 +93,7 @@ impl Verdicts {
         let basis = Basis::of(session, view);
         let since = match &self.0 {
             Some(earlier) if earlier.basis == basis && earlier.at <= now => {
-                if now < earlier.expiry() {
+                if now < earlier.expiry() && !earlier.is_overtaken(session, view) {
                     return self.clone();
                 }
                 earlier.since
@@ -136,6 +136,20 @@ impl Verdicts {
 }
 
 impl Tried {
+    /// Calls race with a request that creates or deletes their file, so the verdict changes before the basis does.
+    fn is_overtaken(&self, session: &Session, view: &View) -> bool {
+        let world = session.world();
+        let is_overtaken = |verdict: &Verdict| {
+            let file = world.describe_service(&verdict.row.name).and_then(|service| service.reads);
+            let mut pending = view.operations.iter().filter(|one| Some(one.file) == file && one.ended.is_none());
+            let rival = if verdict.is_down() { OperationKind::Write } else { OperationKind::Delete };
+            let is_down =
+                || world.service_trouble(&verdict.row.name).is_some_and(|one| one.verdict == ServiceVerdict::Down);
+            pending.any(|operation| operation.kind == rival) && is_down() != verdict.is_down()
+        };
+        self.all.iter().any(is_overtaken)
+    }
+
     fn expiry(&self) -> Time {
         let age = self.at.since(self.since);
         self.at + (age + age + age).clamp(SHORTEST_LIFE, LONGEST_LIFE)
@@ -145,10 +159,11 @@ impl Tried {
 impl Verdict {
     fn of(row: ServiceRow, session: &Session, view: &View) -> Self {
         let world = session.world();
-        let serving = world.describe_service(&row.name).map(|service| service.active).unwrap_or_default();
+        let service = world.describe_service(&row.name).expect("a row is about a service");
         let (unreachable, active): (Vec<ServerId>, Vec<ServerId>) =
-            serving.into_iter().partition(|server| is_cut_from_visitors(*server, view));
-        let standbys = standbys(&row.name, view);
+            service.active.into_iter().partition(|server| is_cut_from_visitors(*server, view));
+        // A lone instance that replaces a killed one is no standby, although it begins as one.
+        let standbys = if service.wanted == Some(1) { Vec::new() } else { standbys(&row.name, view) };
         let is_ended_by_failover =
             || world.lasting_service_trouble(&row.name).is_none_or(|trouble| trouble.verdict != ServiceVerdict::Down);
         let outage = if row.verdict != ServiceVerdict::Down {
@@ -162,7 +177,7 @@ impl Verdict {
         } else {
             Some(Outage::CutOff(unreachable))
         };
-        Self { cure: cure::steps(session, &row), row, outage, active, standbys }
+        Self { cure: cure::steps(&row), row, outage, active, standbys }
     }
 
     pub(crate) fn is_down(&self) -> bool {

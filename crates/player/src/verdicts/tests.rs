@@ -5,7 +5,7 @@ use std::sync::Arc;
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span};
 use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, Direction};
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Scenario, command_from_line};
 use replicarium_session::Session;
 
 use super::Verdicts;
@@ -102,5 +102,17 @@ fn a_standby_is_no_relief_while_nothing_would_promote_it() {
         let point = points.iter().find(|point| point.server == ServerId(2)).unwrap();
         let standby = Command::SetInstances { service: "website".to_owned(), instances: 2, server: None };
         assert_eq!(verdicts.is_relief(&session, "website", point, &standby), helps, "{failover}");
+    }
+}
+
+#[test]
+fn a_write_tries_no_verdict_again_and_a_fault_does() {
+    let mut session = website("", "instances = 2\ntraffic = 30");
+    let first = Verdicts::of(&session, &session.view());
+    let write = command_from_line("write a.txt Changed", 0, ClientId(1)).unwrap();
+    for (command, is_tried) in [(write, false), (Command::Crash { server: ServerId(3) }, true)] {
+        session.apply(command).unwrap();
+        session.advance(session.now() + Span::from_millis(100));
+        assert_eq!(first.updated(&session, &session.view()).tried_at() != first.tried_at(), is_tried);
     }
 }

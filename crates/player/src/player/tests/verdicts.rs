@@ -6,7 +6,7 @@ use replicarium_scenario::TimedCommand;
 use replicarium_session::analysis::{RemedySearch, ServiceRemedy};
 
 use super::judge::check_page;
-use super::judge_services::{calls_after, check_marks};
+use super::judge_services::calls_after;
 use super::visitor::Visitor;
 use super::website::without_guide;
 use super::{S1, S2, S3};
@@ -15,19 +15,11 @@ use crate::advice::Step;
 use crate::board::request::ADD_SERVER;
 use crate::board::visitors::Summary;
 use crate::player::message::{RunMessage, SearchMessage};
-use crate::verdicts::Verdicts;
 use crate::website::{MANY, WEBSITE};
 
 impl Visitor {
-    fn verdicts(&self) -> &Verdicts {
-        &self.free_play().picture().table.monitor.as_ref().expect("a service is shown").verdicts
-    }
-
-    fn skip_to_end(&mut self) {
-        for _ in 0..20 {
-            self.send(RunMessage::Seek(1.0));
-            self.frame(0.0);
-        }
+    fn wait_for_attack(&mut self) {
+        self.wait();
         check_page(self).unwrap();
     }
 }
@@ -35,12 +27,12 @@ impl Visitor {
 fn with_many_visitors(instances: u8) -> Visitor {
     let mut visitor = without_guide();
     for _ in 3..instances {
-        visitor.press(ADD_SERVER);
+        visitor.give(ADD_SERVER);
     }
-    visitor.press(visitor.service().with_instances(instances, None));
+    visitor.give(visitor.service().with_instances(instances, None));
     visitor.press(visitor.service().with_option(ServiceOption::active_active()));
     visitor.press(visitor.service().with_traffic(MANY));
-    visitor.skip_to_end();
+    visitor.rest();
     visitor
 }
 
@@ -64,7 +56,7 @@ fn one_overloaded_instance_keeps_its_mark_and_the_offer_ends_the_overload() {
 fn every_attack_keeps_the_visitors_and_each_survival_gives_them_pages() {
     let mut visitor = with_many_visitors(2);
     visitor.send(SearchMessage::Begin);
-    visitor.skip_to_end();
+    visitor.wait_for_attack();
     assert_eq!(visitor.caption(), "That would overload the website.");
     assert!(matches!(visitor.visitors().summary, Summary::SomeFail { .. }), "{:?}", visitor.visitors().summary);
     let mut captions = Vec::new();
@@ -73,7 +65,7 @@ fn every_attack_keeps_the_visitors_and_each_survival_gives_them_pages() {
             break;
         }
         visitor.press_offer(&offer.label);
-        visitor.skip_to_end();
+        visitor.wait_for_attack();
         let mut commands = visitor.free_play().shown_attack().into_iter().flat_map(|attack| &attack.commands);
         assert!(commands.all(|timed| timed.command.service().is_none()));
         captions.push(visitor.caption());
@@ -101,19 +93,4 @@ fn the_fix_for_three_faults_has_enough_instances_and_is_found_in_short_steps() {
     fixed.advance(fixed.now() + Span::from_millis(2_000));
     assert!(calls_after(&fixed, WEBSITE, &attack).are_all_served());
     assert!(ServiceRemedy::find(visitor.session(), WEBSITE, attack, 4).is_none());
-}
-
-#[test]
-fn a_write_tries_no_verdict_again_and_a_fault_does() {
-    let mut visitor = without_guide();
-    visitor.skip_to_end();
-    let tried = visitor.verdicts().tried_at();
-    visitor.wait_until(|visitor| visitor.verdicts().tried_at() != tried);
-    let tried = visitor.verdicts().tried_at();
-    visitor.write("notes.txt");
-    visitor.wait_until(|visitor| visitor.caption().contains("acknowledged"));
-    assert_eq!(visitor.verdicts().tried_at(), tried);
-    visitor.give(Command::Crash { server: S3 });
-    assert_eq!(visitor.verdicts().tried_at(), Some(visitor.session().now()));
-    check_marks(visitor.session(), &visitor.free_play().picture().table).unwrap();
 }

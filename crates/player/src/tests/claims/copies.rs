@@ -74,7 +74,7 @@ fn the_hint_does_not_take_one_files_outage_for_the_clusters() {
         let mut session = Session::new(Scenario::by_slug("at-work").expect("a built-in scenario"), 61);
         session.apply(command).expect("S1 runs");
         session.advance(session.now() + Span::from_millis(1_500));
-        hint(&session, &session.view()).text
+        hint(&session, &session.view(), &Verdicts::default()).text
     };
     let killed = hint_after(Command::Kill { server: ServerId(1) });
     assert!(killed.contains("draft.txt is lost") && !killed.contains("Requests"), "{killed}");

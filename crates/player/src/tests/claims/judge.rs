@@ -77,7 +77,7 @@ impl Judge<'_> {
             Claim::RefusedVote { voter, candidate } => {
                 self.log.sent(voter.into()).any(|(to, cargo)| (to, cargo.kind) == (candidate.into(), MessageKind::VoteRefused))
             }
-            Claim::Service { ref name, trouble } => self.world.service_trouble(name).map(|one| one.verdict) == trouble,
+            Claim::OfService { ref name, trouble } => self.world.service_trouble(name).map(|one| one.verdict) == trouble,
             Claim::Running { server, is_up } => self.log.is_up(server) == is_up,
             _ => self.holds_of_leaders(claim).unwrap_or_else(|| self.holds_of_file(claim)),
         }
