@@ -48,6 +48,8 @@ mod scenario_file;
 mod scripted;
 mod search;
 mod seeds;
+#[cfg(not(target_arch = "wasm32"))]
+mod services;
 mod settle;
 mod shrink;
 mod sites;

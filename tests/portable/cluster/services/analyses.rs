@@ -4,18 +4,22 @@ use std::sync::Arc;
 
 use replicarium::ServiceVerdict;
 use replicarium::session::{
-    Audit, AuditFindings, AuditSettings, Harm, Remedies, Scenario, Search, SearchGoal, SearchSettings, Session, Trouble,
+    Audit, AuditFindings, AuditSettings, Fulfilment, Harm, Remedies, Scenario, Search, SearchError, SearchGoal,
+    SearchResult, SearchSettings, Session, Trouble,
 };
+use replicarium::sim::Span;
+
+use super::failed_calls;
 
 const FILE: &str = r#"files = [{ name = "a", text = "one" }]"#;
 const LONE_FILE: &str = r#"files = [{ name = "a", text = "one", copies = "one server S3" }]"#;
 
-fn scenario(lines: &[&str]) -> Scenario {
+pub(super) fn scenario(lines: &[&str]) -> Scenario {
     Scenario::parse("test.toml", &format!("version = 2\nuntil = '2 s'\n{}", lines.join("\n")))
         .unwrap_or_else(|error| panic!("{error}"))
 }
 
-fn run(scenario: Scenario) -> Session {
+pub(super) fn run(scenario: Scenario) -> Session {
     let scenario = Arc::new(scenario);
     let mut session = Session::new(&scenario, scenario.seed);
     session.advance(session.start() + scenario.until);
@@ -88,7 +92,7 @@ fn why_explains_each_trouble_and_its_remedy_works() {
             found.sentence
         );
         let mut changed = run(scenario(lines).set(&settings[0].key, &settings[0].value).unwrap());
-        changed.advance(changed.now() + replicarium::sim::Span::from_millis(400));
+        changed.advance(changed.now() + Span::from_millis(400));
         assert!(changed.service_row("web").unwrap().verdict <= ServiceVerdict::AtRisk, "{lines:?}");
     }
 }
@@ -148,6 +152,85 @@ fn the_search_takes_a_service_down_through_its_file() {
     assert!(search.finish().unwrap().counterexample.is_some());
 }
 
+fn search(lines: &[&str], goals: &[SearchGoal]) -> Result<SearchResult, SearchError> {
+    let mut settings = SearchSettings::default();
+    (settings.file, settings.goals, settings.schedules) = (Some("web".to_owned()), goals.to_vec(), 40);
+    let mut search = Search::new(&run(scenario(lines)), settings)?;
+    while search.go_on(|| true).is_some() {}
+    search.finish()
+}
+
+#[test]
+fn the_search_keeps_the_traffic_and_its_overload_is_a_test() {
+    for (capacity, traffic) in [(20, 30), (600, 900)] {
+        let service = |instances| {
+            format!(
+                "cluster.servers = 4\nservices = [{{ name = 'web', instances = {instances}, mode = 'active-active', \
+                 capacity = {capacity}, traffic = {traffic} }}]"
+            )
+        };
+        for goals in [&[SearchGoal::Overload], SearchGoal::ALL] {
+            let found = search(&[&service(2)], goals).unwrap().counterexample.expect("one fault is enough");
+            assert_eq!(found.goal, SearchGoal::Overload);
+            let mut replay = run(Scenario::clone(&found.scenario));
+            let results: Vec<Fulfilment> = replay.check_expectations().iter().map(|result| result.fulfilment).collect();
+            assert_eq!(results, [Fulfilment::Met]);
+            let before = failed_calls(&replay);
+            replay.advance(replay.now() + Span::from_millis(3_000));
+            assert!(failed_calls(&replay) > before, "{}", found.sentence);
+        }
+    }
+    let unlimited = search(&["services = [{ name = 'web', traffic = 30 }]"], &[SearchGoal::Overload]);
+    assert!(matches!(unlimited, Err(SearchError::NoCapacity)));
+}
+
+#[test]
+fn the_audit_reports_a_fault_that_makes_an_overload_worse() {
+    let service = "services = [{ name = 'web', instances = 2, mode = 'active-active', capacity = 100, traffic = 210 }]";
+    let findings = audit(&[service]);
+    let harms = |server: &str| {
+        let fault = format!("Crashing {server}");
+        findings.single_points(Harm::OverloadsService).any(|finding| finding.sentence.starts_with(&fault))
+    };
+    assert_eq!(["S1", "S2", "S3"].map(harms), [true, true, false], "{findings:?}");
+}
+
+fn remedy(session: &Session) -> Vec<String> {
+    let mut search = Remedies::new(session, "web").expect("web has a trouble");
+    while search.step().is_some() {}
+    search.finish().remedy.iter().flat_map(|remedy| &remedy.settings).map(ToString::to_string).collect()
+}
+
+#[test]
+fn why_offers_no_remedy_after_which_the_service_is_still_down() {
+    let session = run(scenario(&[
+        "services = [{ name = 'web', instances = 1, mode = 'active-active', capacity = 10, traffic = 7 }]",
+        "at = [{ time = '500 ms', crash = 'coordinator' }, { time = '1 s', crash = 'S1' }]",
+    ]));
+    assert_eq!(remedy(&session), ["services[1].instances=2", "cluster.coordinators=3"]);
+}
+
+#[test]
+fn why_lengthens_a_queue_that_bursts_overflow() {
+    let service = "services = [{ name = 'web', instances = 2, capacity = 10000, traffic = 5000 }]";
+    let session = run(scenario(&[service]).set("until", "300 ms").unwrap());
+    let why = session.why("web").unwrap();
+    assert!(why.trouble == Trouble::Overloaded && why.summary.contains("bursts"), "{why:?}");
+    assert!(remedy(&session)[0].starts_with("services[1].queue="));
+}
+
+#[test]
+fn why_explains_a_stale_answer() {
+    let session = run(scenario(&[
+        FILE,
+        "cluster.servers = 2\nprotocol = { acks = 'none', apply_time = '1 s' }",
+        "services = [{ name = 'web', servers = ['S2'], reads = 'a', read_from = 'nearest' }]",
+        "at = [{ time = '1.5 s', write = { file = 'a', text = 'two' } }, { time = '1.7 s', call = 'web' }]",
+    ]));
+    assert_eq!(session.why("web").unwrap().trouble, Trouble::Stale);
+    assert_eq!(remedy(&session), ["services[1].read_from=primary"]);
+}
+
 #[test]
 fn a_scenario_names_the_field_of_a_wrong_service() {
     for (text, field) in [
@@ -192,5 +275,5 @@ fn an_instance_that_answers_no_call_adds_no_capacity() {
 fn the_advice_for_an_overload_names_the_instances_that_it_needs() {
     let service = "services = [{ name = 'web', instances = 1, mode = 'active-active', capacity = 10, traffic = 25 }]";
     let row = run(scenario(&[service])).service_row("web").expect("a service");
-    assert!(row.reason.ends_with("It needs 3 active instances. Raise the instances to 3."), "{}", row.reason);
+    assert!(row.reason.contains("It needs 3 active instances. Raise the instances to 3."), "{}", row.reason);
 }

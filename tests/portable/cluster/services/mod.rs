@@ -6,6 +6,7 @@ mod expectations;
 mod load;
 mod metrics;
 mod takeover;
+mod verdicts;
 
 use std::time::Duration;
 
