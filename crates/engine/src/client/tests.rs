@@ -196,3 +196,16 @@ fn an_answer_to_a_dropped_operation_is_ignored() {
     harness.advance_to(1_000);
     assert_eq!(harness.outcome(), None);
 }
+
+#[test]
+fn an_answer_to_a_call_counts_only_until_its_deadline() {
+    for (late_by, is_served) in [(0, true), (1, false)] {
+        let settings = ClientSettings::default();
+        let deadline = Time::ZERO + settings.time_out;
+        let mut harness = Harness::new(settings, Request::Call, true);
+        harness.client.set_route(GROUP, Span::ZERO);
+        harness.now = deadline + Span::from_micros(late_by);
+        harness.receive_answer(Answer::Served);
+        assert_eq!(harness.outcome() == Some(Outcome::Served), is_served);
+    }
+}

@@ -1,8 +1,8 @@
 //! How a standby takes over: by an operator's promotion, or while the test waits.
 
-use replicarium::{Cluster, ServiceOptions};
+use replicarium::{Cluster, ErrorKind, ServiceOptions};
 
-use super::{Outcome, PROTOCOLS, design, reader, seconds, with_file};
+use super::{Outcome, PROTOCOLS, design, failure, reader, seconds, with_file};
 
 #[test]
 fn a_promotion_need_not_wait_until_the_kill_is_noticed() -> Outcome {
@@ -77,5 +77,17 @@ fn settle_waits_for_the_failover_of_a_service_on_listed_servers() -> Outcome {
     let before = cluster.elapsed();
     cluster.settle()?;
     assert_eq!(cluster.elapsed(), before, "nothing will bring it back");
+    Ok(())
+}
+
+#[test]
+fn a_former_active_instance_answers_no_router_that_missed_the_takeover() -> Outcome {
+    let mut cluster = Cluster::new(3)?;
+    cluster.add_service("web", &ServiceOptions::new().instances(2))?;
+    assert_eq!(cluster.call("web")?.server, "S1");
+    cluster.cut("client 1", "coordinator")?;
+    cluster.apply("take over web S2")?;
+    cluster.advance(seconds(1))?;
+    failure(cluster.call("web"), ErrorKind::Unavailable);
     Ok(())
 }

@@ -167,6 +167,16 @@ mod tests {
     }
 
     #[test]
+    fn no_work_is_done_for_a_call_whose_client_has_given_up() {
+        let mut queue = CallQueue::new(Incarnation::FIRST);
+        for (number, deadline_ms) in [(1, 100), (2, 100), (3, 800)] {
+            queue.admit(Time::ZERO, call(number, deadline_ms), LIMITS);
+        }
+        let done = [500, 510].map(|now| queue.finish(Time::from_millis(now), LIMITS.service_time));
+        assert_eq!(done.map(|call| call.map(|call| call.operation.0)), [Some(1), Some(3)]);
+    }
+
+    #[test]
     fn a_call_is_refused_if_the_queue_is_full_or_its_answer_would_be_late() {
         let mut queue = CallQueue::new(Incarnation::FIRST);
         let refused = Admission::Answer(Answer::Overloaded);
