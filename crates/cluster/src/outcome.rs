@@ -113,6 +113,9 @@ impl Operation {
     /// Says what happened to this call, and then the service's verdict, which has the advice.
     fn call_error(self, session: &Session, kind: ErrorKind, reason: String) -> Error {
         match session.service_row(session.file_name(self.file)) {
+            Some(row) if session.world().clients().count() > 1 => {
+                Error::new(kind, format!("{reason} For the first client, {}", row.reason))
+            }
             Some(row) => Error::new(kind, format!("{reason} {}", row.reason)),
             None => Error::new(kind, reason),
         }

@@ -3,7 +3,7 @@
 
 use replicarium_engine::client::Refusal;
 use replicarium_engine::sim::{Content, ServerId, Span};
-use replicarium_engine::text::listed;
+use replicarium_engine::text::{counted, listed};
 use replicarium_engine::world::OperationKind;
 use replicarium_stage::scene::short_text;
 
@@ -38,8 +38,11 @@ pub(crate) enum AttackFact {
     WouldLose(Vec<Loss>),
     /// It loses no write.
     WouldStop(Stoppage),
-    /// The attack was repeated after its fix, and this service stays up.
-    StaysUp(String),
+    /// The attack was repeated after its fix, and this service stays up. Some calls may fail until the faults are noticed.
+    StaysUp {
+        service: String,
+        failed_calls: u64,
+    },
     /// The attack was repeated after its fix.
     Survived {
         /// If a write of the attack got no ack, the servers that have it.
@@ -208,7 +211,7 @@ impl Claim {
     fn tone(&self) -> Tone {
         match self {
             Self::File(_, FileFact::SurvivesUnacknowledged(_))
-            | Self::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp(_))
+            | Self::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp { .. })
             | Self::Request(.., RequestFact::Acknowledged)
             | Self::Cluster(ClusterFact::Restored(_) | ClusterFact::SurvivesAnyPair) => Tone::Good,
             Self::Files(_, Fate::Lost | Fate::WriteLost)
@@ -252,7 +255,12 @@ impl AttackFact {
             Self::WouldStop(Stoppage { service, .. }) => {
                 format!("{} would be down.", title(service))
             }
-            Self::StaysUp(service) => format!("{} now survives the same attack.", title(service)),
+            Self::StaysUp { service, failed_calls: 0 } => format!("{} now survives the same attack.", title(service)),
+            Self::StaysUp { service, failed_calls } => format!(
+                "{} now recovers from the same attack, after {} got no page.",
+                title(service),
+                counted(*failed_calls, "visitor")
+            ),
             Self::Survived { unacknowledged_on: None } => "The same attack now loses nothing.".to_owned(),
             Self::Survived { unacknowledged_on: Some(holders) } if holders.is_empty() => {
                 "The same attack now loses nothing, because its write is never acknowledged.".to_owned()

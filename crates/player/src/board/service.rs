@@ -153,7 +153,9 @@ impl Service {
 
     pub(crate) fn more_traffic(&self) -> Result<Command, String> {
         let level = TRAFFIC.iter().find(|(_, rate)| *rate > self.calls_per_second);
-        level.map(|(_, rate)| self.with_traffic(*rate)).ok_or_else(|| "This page sends no more visitors.".to_owned())
+        level
+            .map(|(_, rate)| self.with_traffic(*rate))
+            .ok_or_else(|| "This is the most traffic that the page offers.".to_owned())
     }
 
     pub(crate) fn less_traffic(&self) -> Result<Command, String> {

@@ -17,6 +17,7 @@ pub(crate) enum ServiceFact {
     AwaitsFailover {
         has_visitors: bool,
     },
+    Starting,
     LacksFile(String),
     /// The visitors can't reach these active instances.
     CutOff(Vec<ServerId>),
@@ -42,6 +43,7 @@ impl ServiceFact {
         let active = service.servers(InstanceState::Active);
         let standbys = service.servers(InstanceState::Standby);
         match &verdict.outage {
+            Some(Outage::Starting) => Self::Starting,
             Some(Outage::Other) => Self::Down,
             Some(Outage::FailingOver) => Self::AwaitsFailover { has_visitors: service.calls_per_second > 0 },
             Some(Outage::LacksFile) => Self::LacksFile(service.reads.clone().unwrap_or_default()),
@@ -84,6 +86,7 @@ impl ServiceFact {
     pub(super) fn sentence(&self, name: &str) -> String {
         let subject = title(name);
         match self {
+            Self::Starting => format!("{subject} is starting."),
             Self::Down => format!("{subject} is down."),
             Self::AwaitsFailover { has_visitors: true } => "Visitors wait until the silence is noticed.".to_owned(),
             Self::AwaitsFailover { .. } => "The standby takes over once the silence is noticed.".to_owned(),

@@ -100,7 +100,9 @@ impl AttackRun {
                     }
                     _ if !attack.losses.is_empty() => AttackFact::WouldLose(attack.losses.clone()),
                     (_, Some(stoppage), _) if !is_after_fix_of_loss => AttackFact::WouldStop(stoppage.clone()),
-                    (.., Some(service)) => AttackFact::StaysUp(service.clone()),
+                    (.., Some(service)) => {
+                        AttackFact::StaysUp { service: service.clone(), failed_calls: attack.failed_calls }
+                    }
                     _ => AttackFact::Survived {
                         unacknowledged_on: attack.steps.iter().rev().find_map(|step| step.unacknowledged_on.clone()),
                     },

@@ -46,6 +46,7 @@ pub(crate) struct Attack {
     pub(crate) steps: Vec<AttackStep>,
     pub(crate) losses: Vec<Loss>,
     pub(crate) aftermath: Option<Box<Aftermath>>,
+    pub(crate) failed_calls: u64,
 }
 
 impl Attack {
@@ -182,7 +183,7 @@ impl Work {
         };
         let result = if let Some(service) = service {
             format!(
-                "every visitor of {} gets a page after the same attack, and after any one kill. {NOT_TRIED}",
+                "every visitor of {} gets a page again once the same attack, or any one kill, has been noticed. {NOT_TRIED}",
                 noun(service)
             )
         } else {
@@ -274,7 +275,7 @@ impl Work {
     fn found(
         &mut self,
         commands: Vec<TimedCommand>,
-        Replay { steps, losses, aftermath, .. }: Replay,
+        Replay { steps, losses, aftermath, failed_calls, .. }: Replay,
         report: Option<Report>,
     ) -> Finding {
         if !losses.is_empty() {
@@ -289,7 +290,7 @@ impl Work {
                 RemedySearch::for_running_service(&self.session, commands.clone(), &stoppage.service, SERVERS_LIMIT);
             self.phase = Phase::Fixing { fixes: Box::new(fixes), service: Some(stoppage.service.clone()) };
         }
-        Finding::Attack(Attack { commands, steps, losses, aftermath }, report)
+        Finding::Attack(Attack { commands, steps, losses, aftermath, failed_calls }, report)
     }
 }
 

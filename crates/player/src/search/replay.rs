@@ -58,6 +58,7 @@ pub(super) struct Replay {
     pub(super) steps: Vec<AttackStep>,
     pub(super) losses: Vec<Loss>,
     pub(super) aftermath: Option<Box<Aftermath>>,
+    pub(super) failed_calls: u64,
     /// Whether the cluster has accepted every command. If not, a survival proves nothing.
     pub(super) is_complete: bool,
 }
@@ -66,7 +67,8 @@ impl Replay {
     pub(super) fn of(commands: &[TimedCommand], real: &Session) -> Self {
         let board = Board::now(real);
         let mut session = real.clone();
-        let mut replay = Self { steps: Vec::new(), losses: Vec::new(), aftermath: None, is_complete: true };
+        let mut replay =
+            Self { steps: Vec::new(), losses: Vec::new(), aftermath: None, failed_calls: 0, is_complete: true };
         let mut trial = Trial::default();
         let mut rows = board.rows.clone();
         let mut writes = Vec::new();
@@ -95,6 +97,7 @@ impl Replay {
                 trial: trial.clone(),
             });
         }
+        replay.failed_calls = failed_calls(&session) - failed_calls(real);
         let operations = session.view().operations;
         for (step, write) in replay.steps.iter_mut().zip(writes) {
             let write = operations.iter().find(|operation| Some(operation.id) == write);
@@ -133,6 +136,11 @@ impl Replay {
             self.losses.extend(loss);
         }
     }
+}
+
+fn failed_calls(session: &Session) -> u64 {
+    let calls = session.metrics().calls;
+    calls.refused + calls.unknown
 }
 
 /// The service that is worst off once a failover has had its time. None if all visitors get their pages.

@@ -37,6 +37,10 @@ fn state(caption: &mut Caption, verdict: &Verdict, verdicts: &Verdicts) {
     let trouble = Some(verdict.row.verdict).filter(|verdict| *verdict >= ServiceVerdict::Overloaded);
     caption.claim(Claim::OfService { name: name.clone(), trouble });
     let predicate = match &verdict.outage {
+        Some(Outage::Starting) => {
+            caption.say(&format!("{subject} is starting."));
+            return;
+        }
         Some(Outage::LacksFile) => "is down, because it can't read its file".to_owned(),
         Some(Outage::CutOff(servers)) => {
             format!("is down for its visitors, who can't reach {}", list(servers, 3, "servers"))

@@ -11,7 +11,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span, Time};
-use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict, SinglePoint};
+use replicarium_engine::world::ledger::{ServiceRecovery, ServiceRow, ServiceVerdict, SinglePoint};
 use replicarium_engine::world::{Advice, Command, Duty, OperationKind, View};
 use replicarium_session::Session;
 
@@ -25,6 +25,8 @@ const LONGEST_LIFE: Span = Span::from_millis(4_000);
 /// Why a service is down, as far as a picture can show it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Outage {
+    /// It has just been added.
+    Starting,
     /// A standby is going to end it.
     FailingOver,
     LacksFile,
@@ -168,6 +170,8 @@ impl Verdict {
             || world.lasting_service_trouble(&row.name).is_none_or(|trouble| trouble.verdict != ServiceVerdict::Down);
         let outage = if row.verdict != ServiceVerdict::Down {
             None
+        } else if row.recovery == Some(ServiceRecovery::ByItself) && world.is_service_starting(&row.name) {
+            Some(Outage::Starting)
         } else if active.is_empty() && !standbys.is_empty() && is_ended_by_failover() {
             Some(Outage::FailingOver)
         } else if !active.is_empty() && world.service_trouble(&row.name).is_some_and(|trouble| trouble.lacks_file) {

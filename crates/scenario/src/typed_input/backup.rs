@@ -17,6 +17,10 @@ pub(crate) const VERBS: [(&str, BackupAction); 4] = [
 /// Parses a typed command, such as `restore nightly to 2 s`. `None` if the line is not about backups.
 pub(crate) fn parse(line: &str) -> Option<Result<Command, String>> {
     let rest_of = |verb| rest_after(line, verb).filter(|rest| !rest.starts_with('='));
+    // The advice about a cut link has these words.
+    if rest_of("restore") == Some("the links") {
+        return Some(Ok(Command::HealAll));
+    }
     if let Some(rest) = rest_of("restore") {
         return Some(restore(None, rest).or_else(|| restore_file(rest)).ok_or_else(|| {
             "invalid arguments for restore; try restore nightly to 2 s, or restore file notes.txt".to_owned()

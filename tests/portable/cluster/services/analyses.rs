@@ -5,7 +5,7 @@ use std::sync::Arc;
 use replicarium::ServiceVerdict;
 use replicarium::session::{
     Audit, AuditFindings, AuditSettings, Fulfilment, Harm, Remedies, Scenario, Search, SearchError, SearchGoal,
-    SearchResult, SearchSettings, Session, Trouble,
+    SearchRemedy, SearchResult, SearchSettings, Session, Trouble,
 };
 use replicarium::sim::Span;
 
@@ -101,10 +101,7 @@ fn why_explains_each_trouble_and_its_remedy_works() {
 fn why_says_where_a_slow_call_waited() {
     let kill = "at = [{ time = '1 s', kill = 'S1' }]";
     let cases: [(&[&str], _); 3] = [
-        (
-            &["services = [{ name = 'web', instances = 2, traffic = 10 }]", kill],
-            "to reach an instance that took it, the one on S2",
-        ),
+        (&["services = [{ name = 'web', instances = 2, traffic = 10 }]", kill], "until the instance on S2 accepted it"),
         (
             &[FILE, "services = [{ name = 'web', servers = ['S2'], reads = 'a', traffic = 10 }]", kill],
             "The instance on S2 waited",
@@ -172,6 +169,7 @@ fn the_search_keeps_the_traffic_and_its_overload_is_a_test() {
         for goals in [&[SearchGoal::Overload], SearchGoal::ALL] {
             let found = search(&[&service(2)], goals).unwrap().counterexample.expect("one fault is enough");
             assert_eq!(found.goal, SearchGoal::Overload);
+            assert!(found.steps.len() < 10, "the traffic is no part of the story: {:#?}", found.steps);
             let mut replay = run(Scenario::clone(&found.scenario));
             let results: Vec<Fulfilment> = replay.check_expectations().iter().map(|result| result.fulfilment).collect();
             assert_eq!(results, [Fulfilment::Met]);
@@ -182,6 +180,18 @@ fn the_search_keeps_the_traffic_and_its_overload_is_a_test() {
     }
     let unlimited = search(&["services = [{ name = 'web', traffic = 30 }]"], &[SearchGoal::Overload]);
     assert!(matches!(unlimited, Err(SearchError::NoCapacity)));
+}
+
+#[test]
+fn the_search_cures_an_overload_with_another_instance() {
+    let service = "services = [{ name = 'web', instances = 2, mode = 'active-active', capacity = 20, traffic = 30 }]";
+    let mut settings = SearchSettings::default();
+    (settings.goals, settings.schedules, settings.faults) = (vec![SearchGoal::Overload], 40, 1);
+    let mut search = Search::new(&run(scenario(&[service])), settings).unwrap();
+    while search.go_on(|| true).is_some() {}
+    let mut remedies = search.remedies().expect("it has found an overload");
+    while remedies.go_on(|| true).is_some() {}
+    assert_eq!(remedies.remedy().map(SearchRemedy::instruction), Some("Run 3 instances of the service."));
 }
 
 #[test]
@@ -268,7 +278,7 @@ fn an_instance_that_answers_no_call_adds_no_capacity() {
     let session = run(scenario(&[FILE, service, "at = [{ time = '1 s', cut = ['S1', 'S2'] }]"]));
     let row = session.service_row("web").expect("a service");
     assert_eq!(row.verdict, ServiceVerdict::Overloaded, "{}", row.reason);
-    assert!(row.reason.contains("besides S2, where calls get no answer"), "{}", row.reason);
+    assert!(row.reason.contains("those to S2 get no answer"), "{}", row.reason);
 }
 
 #[test]

@@ -2,8 +2,8 @@
 
 use replicarium::ServiceVerdict;
 use replicarium::check::ServiceRow;
-use replicarium::session::Session;
-use replicarium::sim::{ServerId, Span};
+use replicarium::session::{Session, command_from_line};
+use replicarium::sim::{ClientId, ServerId, Span};
 
 use super::analyses::{run, scenario};
 use super::failed_calls;
@@ -88,4 +88,58 @@ fn the_nearest_copy_is_the_instances_own_even_if_it_is_out_of_sync() {
         "at = [{ time = '0 s', cut = ['S1', 'S2'] }]",
     ]));
     assert_eq!((row(&session).verdict, failed_calls(&session)), (ServiceVerdict::AtRisk, 0));
+}
+
+#[test]
+fn a_lossy_link_overloads_a_service_that_is_close_to_its_capacity() {
+    let link = "at = [{ time = '0 s', link = { from = 'client 1', to = 'S2', loss_percent = 60 } }]";
+    let service = |traffic: u32| {
+        format!(
+            "services = [{{ name = 'web', instances = 3, mode = 'active-active', capacity = 100, traffic = {traffic} }}]"
+        )
+    };
+    let close = row(&run(scenario(&[&service(195), link])));
+    assert!(
+        close.verdict >= ServiceVerdict::Overloaded && close.reason.contains("Restore the links."),
+        "{}",
+        close.reason
+    );
+    let far = row(&run(scenario(&[&service(15), link])));
+    assert!(far.verdict == ServiceVerdict::Up && far.reason.contains("may still fail by chance"), "{}", far.reason);
+}
+
+/// Types the advice as it is written, so the service must recover from the words alone.
+#[test]
+fn the_advice_works_as_a_typed_command() {
+    let file = "files = [{ name = 'f', text = 'a' }]";
+    let reader = "services = [{ name = 'web', instances = 2, reads = 'f', traffic = 20 }]";
+    let nodes = "{ time = '0 s', crash = 'coordinator 2' }, { time = '0 s', crash = 'coordinator 3' }";
+    for (design, faults, advice) in [
+        ("cluster.coordinators = 3", format!("{nodes}, {{ time = '1 s', kill = 'S1' }}"), "Restart coordinator 2"),
+        ("policy.failover = 'manual'", "{ time = '1.5 s', kill = 'S1' }".to_owned(), "Promote S2"),
+        ("", "{ time = '1 s', partition = ['client 1'] }".to_owned(), "Restore the links"),
+    ] {
+        let mut session = run(scenario(&[design, file, reader, &format!("at = [{faults}]")]));
+        let reason = row(&session).reason;
+        assert!(reason.contains(&format!(" {advice}.")) && !reason.contains("Then"), "{reason}");
+        session.apply(command_from_line(&advice.to_lowercase(), 0, ClientId(1)).unwrap()).unwrap();
+        session.advance(session.now() + Span::from_millis(2_000));
+        assert_eq!(session.world().service_trouble("web"), None, "{reason}");
+    }
+}
+
+#[test]
+fn a_new_service_is_starting() {
+    let mut session = run(scenario(&[]));
+    session.apply(command_from_line("add service web 2", 0, ClientId(1)).unwrap()).unwrap();
+    assert_eq!(row(&session).reason, "web is still starting, and will answer in a moment.");
+}
+
+#[test]
+fn a_service_that_returns_a_corrupt_file_is_down() {
+    let row = row(&run(scenario(&[
+        "policy.checksums = false\nfiles = [{ name = 'f', text = 'a' }]\nservices = [{ name = 'web', reads = 'f' }]",
+        "at = [{ time = '1 s', rot = { server = 'S1', file = 'f' } }]",
+    ])));
+    assert!(row.verdict == ServiceVerdict::Down && row.reason.contains("corrupt"), "{}", row.reason);
 }

@@ -59,15 +59,13 @@ impl Assessor<'_> {
         let state = self.cluster.services.all.get(&service)?;
         let capacity = u64::from(state.capacity?) * serving as u64;
         let traffic = u64::from(state.calls_per_second);
+        let kind = if silent.is_empty() { "active" } else { "other" };
         let instances =
-            if serving == 1 { "its one active instance".to_owned() } else { format!("its {serving} active instances") };
-        let besides = if silent.is_empty() {
-            String::new()
-        } else {
-            format!(" besides {}, where calls get no answer,", listed(silent))
-        };
+            if serving == 1 { format!("its one {kind} instance") } else { format!("its {serving} {kind} instances") };
+        let silent =
+            if silent.is_empty() { String::new() } else { format!(" those to {} get no answer,", listed(silent)) };
         let words =
-            format!("it gets {} per second, and {instances}{besides} can serve {capacity}", counted(traffic, "call"));
+            format!("it gets {} per second,{silent} and {instances} can serve {capacity}", counted(traffic, "call"));
         (traffic > capacity).then(|| Statement::quote(words))
     }
 

@@ -240,7 +240,8 @@ impl fmt::Display for Advice {
 impl fmt::Display for Intervention {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::RestartCoordinator(_) => write!(formatter, "Restart the coordinator"),
+            Self::RestartCoordinator(CoordinatorId(1)) => write!(formatter, "Restart the coordinator"),
+            Self::RestartCoordinator(CoordinatorId(node)) => write!(formatter, "Restart coordinator {node}"),
             Self::RestoreLinks => write!(formatter, "Restore the links"),
             Self::Resume(server) => write!(formatter, "Resume {server}"),
             Self::Restart(server) | Self::RestartKilled(server) => write!(formatter, "Restart {server}"),

@@ -28,6 +28,7 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
     };
     match fact {
         ServiceFact::Down => is_down,
+        ServiceFact::Starting => is_down && session.world().lasting_service_trouble(name).is_none(),
         ServiceFact::AwaitsFailover { .. } => {
             let later = session.world().lasting_service_trouble(name);
             is_down && later.is_none_or(|trouble| trouble.verdict != ServiceVerdict::Down)
@@ -69,7 +70,7 @@ pub(super) fn holds_of_attack(real: &Session, attack: &Attack, fact: &AttackFact
             let Calls { failed, served } = calls(service);
             failed > 0 && (served > 0 || !is_overload)
         }
-        AttackFact::StaysUp(service) => calls(service).are_all_served(),
+        AttackFact::StaysUp { service, .. } => calls(service).are_all_served(),
         _ => true,
     }
 }

@@ -181,7 +181,7 @@ impl Checked {
         self.skip_to_end()?;
         let has_survived = matches!(
             self.visitor.free_play().picture().claims[..],
-            [Claim::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp(_)), ..]
+            [Claim::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp { .. }), ..]
         );
         if has_survived { Ok(()) } else { Err(self.explain("the fix doesn't work")) }
     }

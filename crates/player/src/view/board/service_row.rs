@@ -76,6 +76,7 @@ fn verdict<'a>(table: &'a Table, service: &Service) -> Option<&'a Verdict> {
 fn in_words(verdict: &Verdict, service: &Service, table: &Table) -> (&'static str, String) {
     let word = verdict.row.verdict.to_string();
     match verdict.row.verdict {
+        ServiceVerdict::Down if verdict.outage == Some(Outage::Starting) => ("quiet", "starting".to_owned()),
         ServiceVerdict::Down if verdict.outage == Some(Outage::FailingOver) => ("bad", "failing over".to_owned()),
         ServiceVerdict::Down => ("bad", word),
         ServiceVerdict::AtRisk if service.ready() == 1 => ("risk", "only 1 instance".to_owned()),

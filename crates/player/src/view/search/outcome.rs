@@ -68,7 +68,7 @@ pub(super) fn rounds(game: &Game, send: &Callback<Input>) -> Html {
                 <thead><tr>{ for ["Round", "Copies", "A write takes", "Writes refused"].map(|title| html! { <th scope="col">{ title }</th> }) }</tr></thead>
                 <tbody>{ for (1..).zip(&game.rounds).map(row) }</tbody>
             </table>
-            <p class="note">{ "The last column crashes a file's servers in order, the primary first. Others may be down in greater numbers while a write still succeeds." }</p>
+            <p class="note">{ "The last column crashes a file's servers in order, the primary first. In another order, writes may survive more crashes." }</p>
             if !game.applied.is_empty() {
                 <div class="search-actions">{ button("search-adopt", "Rerun with these fixes".to_owned(), false, Input::Adopt, send) }</div>
             }

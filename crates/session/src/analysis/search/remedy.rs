@@ -299,7 +299,7 @@ impl RemedySearch {
             (None, None, 0) => "There is no change of the settings to try.".to_owned(),
             (None, None, tested) => {
                 format!(
-                    "No remedy was found in {}. The search still found some {noun}, perhaps with another cause, or no write succeeded.",
+                    "No remedy was found in {}. The search still found some {noun}, perhaps with another cause, or the changed design served no request.",
                     counted(tested as u64, "tested change")
                 )
             }

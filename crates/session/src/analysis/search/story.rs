@@ -1,11 +1,12 @@
 //! Tells a failing run as the steps of a story.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use replicarium_engine::replication::{Describe as _, Importance, Property};
-use replicarium_engine::sim::{EventId, NodeId, Span, Time};
+use replicarium_engine::sim::{EventId, NodeId, OperationId, Span, Time};
 use replicarium_engine::text::turns_direction;
-use replicarium_engine::world::{Event, EventKind};
+use replicarium_engine::world::{Event, EventKind, OperationKind};
 use replicarium_scenario::{STEP_TEXT_LIMIT_CHARACTERS, STEPS_LIMIT, exact_span, toml_string};
 
 use super::origin::Target;
@@ -44,6 +45,10 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
     };
     let last_read = session.events().iter().filter(is_explained_read).last().map(|event| event.id);
     let is_handler = |event: &Event| matches!(&event.kind, EventKind::Protocol { group, fact, .. } if fact.importance() != Importance::Routine && session.world.description(*group).has(Property::Opaque));
+    let requests: BTreeSet<OperationId> = session.view().operations.iter().map(|operation| operation.id).collect();
+    let is_of_traffic = |event: &Event| {
+        event.kind.is_read_of_instance() || call_of(&event.kind).is_some_and(|call| !requests.contains(&call))
+    };
     let mut leader = target.roles.leader;
     let events = session.events().skip(session.events().before_time(session.start()).len());
     for event in events.iter().skip_while(|event| event.id < first.map_or(own, |first| first.min(own))) {
@@ -61,6 +66,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
             // What the explanation adds to an earlier event is hindsight, and may name a later version.
             Some(step) if Some(event.id) == last_read => step.sentence.clone(),
             Some(_) => session.sentence(&event),
+            None if is_of_traffic(&event) => continue,
             None if event.id >= own && (is_of_log || is_narrated(&event, target) || is_handler(&event)) => {
                 session.sentence(&event)
             }
@@ -76,6 +82,17 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
     // Two are left for the conclusion and the remedy.
     steps.drain(..steps.len().saturating_sub(STEPS_LIMIT - 2));
     steps
+}
+
+/// The call that an event begins or ends.
+fn call_of(kind: &EventKind) -> Option<OperationId> {
+    match *kind {
+        EventKind::OperationServed { operation, .. }
+        | EventKind::OperationStarted { operation, kind: OperationKind::Call, .. }
+        | EventKind::OperationRefused { operation, kind: OperationKind::Call, .. }
+        | EventKind::OperationUnknown { operation, kind: OperationKind::Call, .. } => Some(operation),
+        _ => None,
+    }
 }
 
 fn is_narrated(event: &Event, target: &Target) -> bool {

@@ -27,14 +27,18 @@ const SHORT_SAMPLE_DIVISOR: usize = 4;
 const SHORT_SAMPLE_CALLS: usize = 500;
 const LONG_SAMPLE: Span = Span::from_millis(3_000);
 const LONG_SAMPLE_CALLS: usize = 2_000;
+const LONGEST_SAMPLE: Span = Span::from_millis(30_000);
+const LONGEST_SAMPLE_CALLS: usize = 6_000;
 /// A long sample continues for this time after each call that is the slowest so far, since a backlog may be growing.
 const GROWTH_WINDOW: Span = Span::from_millis(1_000);
 
 /// How many calls a trial sends. A short sample becomes a long one as soon as a call comes close to failing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Sample {
     Short,
     Long,
+    /// For calls that fail only by chance.
+    Longest,
 }
 
 enum Phase {
@@ -136,7 +140,7 @@ impl World {
 
     /// Whether calls can fail by chance, or by a backlog that takes time to grow.
     fn needs_long_sample(&self) -> bool {
-        self.cluster.network.qualities().next().is_some() || self.settings().service_time > Span::ZERO
+        self.has_impaired_link() || self.settings().service_time > Span::ZERO
     }
 }
 
@@ -157,7 +161,7 @@ impl CallTrial {
         Self {
             group,
             visitors,
-            sample: if world.needs_long_sample() { Sample::Long } else { sample },
+            sample: if world.needs_long_sample() { sample.max(Sample::Long) } else { sample },
             phase: world.outage_for(visitors, group).map_or(Phase::OneAtATime, |outage| Phase::Ended(Some(outage))),
             open: BTreeMap::new(),
             sent: 0,
@@ -224,6 +228,9 @@ impl CallTrial {
         }
         Some(match world.assessor().overload(self.service.id, self.serving(world), &silent) {
             Some(cause) => Phase::Ended(Some(ServiceTrouble::overloaded(cause.to_string(), self.capacity(world)))),
+            None if self.sample == Sample::Longest => {
+                Phase::Traffic { until: world.now + LONGEST_SAMPLE, next_at: None }
+            }
             None => Phase::Traffic { until: world.now + LONG_SAMPLE, next_at: None },
         })
     }
@@ -258,6 +265,7 @@ impl CallTrial {
         let has_sent_all = match self.sample {
             Sample::Short => self.sent >= (rate as usize).div_ceil(SHORT_SAMPLE_DIVISOR).min(SHORT_SAMPLE_CALLS),
             Sample::Long => self.sent >= LONG_SAMPLE_CALLS || world.now >= until,
+            Sample::Longest => self.sent >= LONGEST_SAMPLE_CALLS || world.now >= until,
         };
         if has_sent_all {
             if self.open.is_empty() {
@@ -269,7 +277,7 @@ impl CallTrial {
             return next_at;
         }
         if self.has_half_full_queue(world) {
-            self.sample = Sample::Long;
+            self.sample = self.sample.max(Sample::Long);
         }
         self.send(world);
         let next_at = (rate > 0).then(|| world.now + Span::from_micros(1_000_000_u64.div_ceil(rate.into())));
@@ -315,7 +323,7 @@ impl CallTrial {
         // A client's first call may have to find the instances.
         let is_first = matches!(self.phase, Phase::OneAtATime) && self.sent == 1;
         if !is_first && (was_resent || took.times(2) > time_out) {
-            self.sample = Sample::Long;
+            self.sample = self.sample.max(Sample::Long);
         }
         if let Phase::Traffic { until, .. } = &mut self.phase
             && took > self.slowest

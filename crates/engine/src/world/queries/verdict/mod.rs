@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 
 use self::calls::Sample;
 use self::kills::KillTrials;
+use crate::replication::Epoch;
 use crate::sim::{ClientId, ServerId, Span};
 use crate::world::command::Command;
 use crate::world::engine::World;
@@ -46,6 +47,18 @@ impl World {
         let mut trial = self.trial();
         trial.wait_for_failover();
         trial.lasting_troubles(CLIENT, Sample::Short).remove(name)
+    }
+
+    /// Whether a service is so new that none of its instances has learned its role.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_service_starting(&self, name: &str) -> bool {
+        let cluster = &self.cluster;
+        let Ok((_, group)) = cluster.find_service(name) else { return false };
+        let is_first_epoch = cluster.membership(group).is_none_or(|membership| membership.epoch <= Epoch(1));
+        let servers = cluster.instance_servers(group);
+        is_first_epoch
+            && servers.iter().all(|server| cluster.is_reachable(*server) && !cluster.takes_calls(*server, group))
     }
 
     /// The troubles that one client has with the services of a cluster that has settled, by their names.
@@ -164,7 +177,17 @@ impl World {
 
     /// A cut link can make leaders come and go, so that calls fail only now and then.
     fn thorough_sample(&self) -> Sample {
-        if self.cluster.network.cuts().next().is_some() { Sample::Long } else { Sample::Short }
+        if self.has_impaired_link() {
+            Sample::Longest
+        } else if self.cluster.network.cuts().next().is_some() {
+            Sample::Long
+        } else {
+            Sample::Short
+        }
+    }
+
+    fn has_impaired_link(&self) -> bool {
+        self.cluster.network.qualities().next().is_some()
     }
 
     fn troubles_after_kill(&self, server: ServerId) -> Troubles {

@@ -5,7 +5,7 @@ use super::kills::KillTrials;
 use crate::sim::Span;
 use crate::world::engine::World;
 use crate::world::ledger::services::{RecoveryStep, ServiceRecovery, ServiceTrouble, ServiceVerdict};
-use crate::world::membership::advice::{Advice, Intervention};
+use crate::world::membership::advice::{Advice, Intervention, TakeoverRisk};
 use crate::world::requests::CLIENT;
 use crate::world::view::service::ServiceDescription;
 
@@ -17,8 +17,11 @@ const ADVICE_ATTEMPTS: usize = 2;
 const WRITE_ATTEMPTS: usize = 2;
 
 impl RecoveryStep {
-    fn is_takeover(&self) -> bool {
-        self.advice().is_some_and(|advice| advice.intervention.takeover_risk().is_some())
+    fn is_risky_takeover(&self) -> bool {
+        match self.advice().map(|advice| advice.intervention) {
+            Some(Intervention::Promote(_, risk)) => risk != TakeoverRisk::InSync,
+            other => matches!(other, Some(Intervention::ForceConfiguration(..))),
+        }
     }
 
     fn may_follow(&self, earlier: &[Self]) -> bool {
@@ -74,7 +77,11 @@ impl World {
             let settled = latest.as_ref().unwrap_or(left_alone);
             // The first step is taken now, and each later one once the cluster has settled.
             let before = latest.as_ref().map_or(&start, |latest| &latest.world);
-            let candidates = settled.world.candidate_steps(name, &settled.troubles[name]);
+            let mut candidates = settled.world.candidate_steps(name, &settled.troubles[name]);
+            // The settled world may name an instance that has not started yet.
+            if latest.is_none() {
+                candidates.splice(..0, start.promotion_of_standby(name));
+            }
             let mut candidates = candidates.into_iter().filter(|step| step.may_follow(&steps));
             let Some((after, step)) = candidates.find_map(|step| Some((before.after(&step)?, step))) else { break };
             steps.push(step);
@@ -85,6 +92,11 @@ impl World {
             latest = Some(settled);
         }
         ServiceRecovery::NotFound
+    }
+
+    fn promotion_of_standby(&self, name: &str) -> Option<RecoveryStep> {
+        let advice = self.planner().service_advice(self.describe_service(name)?.id)?;
+        matches!(advice.intervention, Intervention::Promote(..)).then_some(RecoveryStep::Follow(advice))
     }
 
     /// None if the step is refused.
@@ -123,7 +135,7 @@ impl World {
     /// Drops each step without which the others still end the trouble.
     fn without_needless(&self, name: &str, mut steps: Vec<RecoveryStep>) -> Vec<RecoveryStep> {
         // What a takeover risks depends on the steps before it.
-        let mut index = steps.iter().rposition(RecoveryStep::is_takeover).map_or(0, |takeover| takeover + 1);
+        let mut index = steps.iter().rposition(RecoveryStep::is_risky_takeover).map_or(0, |takeover| takeover + 1);
         while index + 1 < steps.len() {
             let mut fewer = steps.clone();
             fewer.remove(index);
@@ -142,11 +154,23 @@ impl World {
             if index > 0 {
                 world.settle();
             }
-            if world.apply(step.command()).is_err() {
+            if !world.is_as_safe_as_said(step) || world.apply(step.command()).is_err() {
                 return false;
             }
         }
         !Settled::new(world).troubles.contains_key(name)
+    }
+
+    /// A server may have come into sync only through a step that was dropped.
+    fn is_as_safe_as_said(&self, step: &RecoveryStep) -> bool {
+        let Some(Advice { file, intervention: Intervention::Promote(server, TakeoverRisk::InSync), .. }) =
+            step.advice()
+        else {
+            return true;
+        };
+        let group = self.cluster.catalogue.find(file).and_then(|file| self.cluster.catalogue.group(file));
+        let membership = group.and_then(|group| self.cluster.membership(group));
+        membership.is_some_and(|membership| membership.in_sync.contains(server)) && self.cluster.servers.is_up(*server)
     }
 
     /// The steps after which no single kill stops a service. It is empty if more instances and copies don't achieve that.

@@ -20,6 +20,9 @@ impl World {
         lasting: Option<&ServiceTrouble>,
         plan: &ServiceRecovery,
     ) -> Vec<String> {
+        if lasting.is_none() && self.is_service_starting(&service.name) {
+            return vec![format!("{} is still starting, and will answer in a moment.", service.name)];
+        }
         let mut sentences = vec![format!("{} is {}: {}.", service.name, trouble.verdict, trouble.cause)];
         let subject = self.awaited(service).map_or_else(|| "It".to_owned(), |what| format!("It waits for {what}, and"));
         let Some(lasting) = lasting else {
@@ -50,17 +53,17 @@ impl World {
 
     fn instructions(&self, service: &ServiceDescription, steps: &[RecoveryStep]) -> Vec<String> {
         let is_restorable = service.reads.is_some_and(|file| self.restorable(file).is_some());
-        let sentence = |(index, repeats): (usize, &[RecoveryStep])| match &repeats[0] {
+        let sentence = |(index, repeats): (usize, &[RecoveryStep])| match &repeats[repeats.len() - 1] {
             RecoveryStep::Rewrite(file) => {
                 let restore = if is_restorable { ", or restore it" } else { "" };
                 in_turn(index, &format!("Write {file} again{restore}"))
             }
-            RecoveryStep::Follow(advice) if index == 0 && repeats.len() == 1 && names_a_wait(advice) => {
+            RecoveryStep::Follow(advice) if index == 0 && steps.len() == 1 && names_a_wait(advice) => {
                 advice.to_string()
             }
             RecoveryStep::Follow(advice) => instruction(index, advice, repeats.len()),
         };
-        steps.chunk_by(|one, next| one == next).enumerate().map(sentence).collect()
+        steps.chunk_by(is_one_action).enumerate().map(sentence).collect()
     }
 
     pub(super) fn working_sentences(
@@ -76,6 +79,9 @@ impl World {
         }
         sentences.extend(self.shortfall(service));
         sentences.extend(self.recent_failures(service));
+        if self.has_impaired_link() {
+            sentences.push("A link is slow or loses messages, so a call may still fail by chance.".to_owned());
+        }
         sentences.extend(consequences(&kills.single_points, ServiceVerdict::Down));
         let steps = advice.chunk_by(|one, next| one == next).enumerate();
         sentences.extend(steps.map(|(index, repeats)| instruction(index, &repeats[0], repeats.len())));
@@ -105,11 +111,25 @@ impl World {
 /// Whether the advice has a reason that the trouble's own cause doesn't give.
 fn names_a_wait(advice: &Advice) -> bool {
     !matches!(advice.blocker, Blocker::Overloaded | Blocker::FailingCalls)
+        && advice.intervention != Intervention::RestoreLinks
+}
+
+/// An operator repeats a step, or promotes one server for both the service and its file.
+fn is_one_action(one: &RecoveryStep, next: &RecoveryStep) -> bool {
+    let promoted = |step: &RecoveryStep| match step.advice().filter(|advice| !advice.promotes_outsider)?.intervention {
+        Intervention::Promote(server, _) => Some(server),
+        _ => None,
+    };
+    one == next || promoted(one).is_some_and(|server| promoted(next) == Some(server))
 }
 
 fn instruction(index: usize, advice: &Advice, repeats: usize) -> String {
     if advice.intervention == Intervention::AddServer && repeats > 1 {
         return in_turn(index, &format!("Add {repeats} servers"));
+    }
+    // The steps that follow were tried with the first of the two.
+    if let Intervention::RestartEither(server, _) = advice.intervention {
+        return in_turn(index, &Intervention::Restart(server).to_string());
     }
     let sentence = in_turn(index, &advice.instruction());
     match advice.intervention.takeover_risk() {

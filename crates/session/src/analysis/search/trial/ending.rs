@@ -44,8 +44,7 @@ impl ScheduleRun {
         self.phase = match self.schedule.ending {
             ScheduleEnd::Watch(until) => Phase::Watching(until),
             ScheduleEnd::Probe => {
-                self.check_overload(origin, target);
-                if self.seeks_only(origin, SearchGoal::Overload) {
+                if self.check_overload(origin, target) {
                     return self.end(origin, target, None);
                 }
                 self.repair_all();

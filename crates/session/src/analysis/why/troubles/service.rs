@@ -196,7 +196,7 @@ impl SlowCall {
                 {
                     list_decisions(ended(&end.kind)?.1);
                 }
-                format!("It needed {wait} to reach an instance that took it, the one on {server}.")
+                format!("It waited {wait} until the instance on {server} accepted it.")
             }
             _ if longest == in_queue => format!("It spent {wait} in the queue of the instance on {server}."),
             Some((_, file)) if longest == for_read => {
