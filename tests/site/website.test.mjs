@@ -78,5 +78,7 @@ test("the lab continues the website in its table", async () => {
   await says(page.getByTestId("visitors-page"), /Meet at 7/);
   await page.getByTestId("more-website").click();
   await says(page.getByTestId("wanted-website"), /3/);
+  await page.getByTestId("details-toggle").click();
+  await says(page.getByTestId("ledger-service-website"), /website is up\./);
   await close(page);
 });

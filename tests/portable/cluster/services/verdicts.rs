@@ -117,6 +117,7 @@ fn the_advice_works_as_a_typed_command() {
     for (design, faults, advice) in [
         ("cluster.coordinators = 3", format!("{nodes}, {{ time = '1 s', kill = 'S1' }}"), "Restart coordinator 2"),
         ("policy.failover = 'manual'", "{ time = '1.5 s', kill = 'S1' }".to_owned(), "Promote S2"),
+        ("policy.failover = 'manual'", "{ time = '0 s', kill = 'S1' }".to_owned(), "Promote S2"),
         ("", "{ time = '1 s', partition = ['client 1'] }".to_owned(), "Restore the links"),
     ] {
         let mut session = run(scenario(&[design, file, reader, &format!("at = [{faults}]")]));

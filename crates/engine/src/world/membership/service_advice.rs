@@ -25,7 +25,11 @@ impl Planner<'_> {
         let is_heard = |server: &ServerId| {
             cluster.coordinators.running().any(|node| cluster.can_communicate((*server).into(), node.into()))
         };
-        let standby = servers.iter().copied().filter(is_heard).find(|server| cluster.is_reachable(*server));
+        let standbys = servers.iter().copied().filter(is_heard).filter(|server| cluster.is_reachable(*server));
+        // One promotion can then bring back both the service and its file.
+        let file = cluster.services.all.get(&service).and_then(|state| state.reads);
+        let successor = file.and_then(|file| self.successor(file, self.assessor.group_of(file)));
+        let standby = standbys.min_by_key(|server| Some(*server) != successor);
         let is_running = servers.iter().any(|server| cluster.servers.is_up(*server));
         let is_cut_from_clients = cluster.active_instances(group).iter().any(is_heard);
         let is_manual = cluster.policy().failover == Failover::Manual && !cluster.shares_load(group);
