@@ -235,6 +235,7 @@ impl Story {
             let leader = world.group_status(group).and_then(|status| status.leader);
             leader.is_some_and(|leader| match world.group_spec(group).map(|spec| &spec.placement) {
                 Some(GroupPlacement::Adjustable(assigned)) => !assigned.contains(&leader),
+                Some(GroupPlacement::Fixed(servers)) if !servers.contains(&leader) => true,
                 _ => !world.is_staying(leader),
             })
         };
