@@ -199,12 +199,12 @@ impl Visitors {
                 let still_fails =
                     bars.iter().rev().take_while(|bar| !bar.is_in_outage).any(|bar| bar.answer == Answer::Failed);
                 match (still_fails, has_lost_calls) {
-                    (true, _) => summarize(calls),
+                    (true, _) => summarize(calls, &bars),
                     (_, true) => Summary::WasDown(length),
                     _ => Summary::WasSilent(length),
                 }
             }
-            _ => summarize(calls),
+            _ => summarize(calls, &bars),
         };
         let last =
             calls.iter().filter(|call| call.ended.is_some()).max_by_key(|call| call.ended.as_ref().map(|end| end.0));
@@ -222,16 +222,15 @@ impl Visitors {
     }
 }
 
-fn summarize(calls: &[CallView]) -> Summary {
-    // The calls that began last and have ended are only the quick ones, such as refusals.
+fn summarize(calls: &[CallView], bars: &[Bar]) -> Summary {
+    let failed = bars.iter().filter(|bar| bar.answer == Answer::Failed).count();
+    if failed > 0 {
+        return Summary::SomeFail { failed, of: bars.len() };
+    }
+    // The calls that began last and have ended are only the quick ones.
     let mut ended: Vec<&CallView> = calls.iter().filter(|call| call.ended.is_some()).collect();
     ended.sort_by_key(|call| call.ended.as_ref().map(|(at, _)| *at));
-    let latest = &ended[ended.len().saturating_sub(BARS - WAITING_BARS)..];
-    let failed = latest.iter().filter(|call| served_at(call).is_none()).count();
-    if failed > 0 {
-        return Summary::SomeFail { failed, of: latest.len() };
-    }
-    let waits = || latest.iter().rev().take(LATEST).filter_map(|call| Some(served_at(call)?.since(call.started)));
+    let waits = || ended.iter().rev().take(LATEST).filter_map(|call| Some(served_at(call)?.since(call.started)));
     waits().min().zip(waits().max()).map_or(Summary::NoAnswerYet, |(least, most)| Summary::Wait { least, most })
 }
 

@@ -22,7 +22,7 @@ use crate::verdicts::Verdicts;
 
 /// The time after the last command in which a loss would have shown.
 const SETTLING: Span = Span::from_millis(3_000);
-/// After this time the queues are full, and no killed instance has been replaced yet.
+/// After this time the queues are full.
 const FELT: Span = Span::from_millis(1_000);
 const TEXT_CHARACTERS: usize = 28;
 
@@ -46,6 +46,8 @@ pub(crate) struct Aftermath {
 impl Aftermath {
     fn of(attacked: &Session) -> Option<Self> {
         let mut session = attacked.clone();
+        // The verdict is about the time before a killed instance is replaced.
+        session.stop_replacing_instances();
         session.advance(session.now() + FELT);
         let view = session.view();
         let board = Board::of(&session, &view);

@@ -28,6 +28,12 @@ impl Session {
         self.observer.skips_checks = true;
     }
 
+    /// From now on no killed instance is replaced. No command records this, so use it only in a copy that is not kept.
+    #[doc(hidden)]
+    pub fn stop_replacing_instances(&mut self) {
+        self.world.stop_replacing_instances();
+    }
+
     /// Stops saving worlds and measuring, but still checks invariants.
     pub(crate) fn become_trial(&mut self) {
         self.finish_moment();

@@ -13,6 +13,7 @@ use super::{S1, S2, S3};
 use crate::action::SERVERS_LIMIT;
 use crate::advice::Step;
 use crate::board::request::ADD_SERVER;
+use crate::board::service::InstanceState;
 use crate::board::visitors::Summary;
 use crate::player::message::{RunMessage, SearchMessage};
 use crate::website::{MANY, WEBSITE};
@@ -59,6 +60,7 @@ fn every_attack_keeps_the_visitors_and_each_survival_gives_them_pages() {
     visitor.wait_for_attack();
     assert_eq!(visitor.caption(), "That would overload the website.");
     assert!(matches!(visitor.visitors().summary, Summary::SomeFail { .. }), "{:?}", visitor.visitors().summary);
+    assert_eq!(visitor.service().servers(InstanceState::Active).len(), 1);
     let mut captions = Vec::new();
     while let Some(offer) = visitor.advice().offer.clone().filter(|offer| offer.step != Step::EndAttack) {
         if visitor.free_play().shown_attack().is_none() {

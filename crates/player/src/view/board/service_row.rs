@@ -80,7 +80,8 @@ fn in_words(verdict: &Verdict, service: &Service, table: &Table) -> (&'static st
         ServiceVerdict::Down if verdict.outage == Some(Outage::FailingOver) => ("bad", "failing over".to_owned()),
         ServiceVerdict::Down => ("bad", word),
         ServiceVerdict::AtRisk if service.ready() == 1 => ("risk", "only 1 instance".to_owned()),
-        ServiceVerdict::Overloaded | ServiceVerdict::AtRisk => ("risk", word),
+        ServiceVerdict::AtRisk => ("risk", "at risk".to_owned()),
+        ServiceVerdict::Overloaded => ("risk", word),
         ServiceVerdict::Up if verdict.active.len() > 2 => ("safe", format!("{} share the load", verdict.active.len())),
         ServiceVerdict::Up => {
             let servers: Vec<String> = verdict.active.iter().map(|server| table.board.names.label(*server)).collect();
