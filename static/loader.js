@@ -5,6 +5,7 @@ import { keepFocus } from "./site/focus.js";
 import { unlessLeaving } from "./site/leaving.js";
 import { showPanicDialog } from "./site/panic-dialog.js";
 import { allowTranslation } from "./site/translation.js";
+import { updateOnRequest, updatePage } from "./site/update.js";
 import { listenForFiles } from "./workshop/copy-dialog.js";
 import { handleForms } from "./workshop/forms.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
@@ -67,6 +68,8 @@ async function showFailure(error) {
   bar.hidden = true;
   amount.hidden = true;
   retry.hidden = isSandboxed;
+  // An update of the site removes the programs of the old page.
+  await updatePage();
 }
 
 /**
@@ -122,6 +125,7 @@ async function load() {
   }
 }
 
+updateOnRequest();
 addEventListener("replicarium-work-stored", requestPersistence);
 if (isLab) {
   front.remove();

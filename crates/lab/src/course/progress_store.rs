@@ -4,6 +4,7 @@
 use replicarium_course::progress::{Learner, Progress, StoredProgress};
 
 use replicarium_player::view::run_store::request_persistence;
+use replicarium_player::view::update::{self, Retry};
 
 use crate::browser::{dom, embedding};
 
@@ -51,6 +52,9 @@ impl ProgressStore {
         let before = stored.progress.clone();
         merge(progress, stored);
         self.is_blocked = !is_whole && self.back_up(&text).is_none();
+        if !is_whole && !self.is_blocked && !self.has_failed {
+            update::request(Retry::Nothing);
+        }
         if !is_whole && !self.unreadable.contains(&text) {
             self.unreadable.push(text.clone());
         }

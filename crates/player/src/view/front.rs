@@ -21,6 +21,7 @@ use super::save::Save;
 use super::saved_run::SavedRun;
 use super::share::{Host, OwnDemo, Page, RunSnapshot};
 use super::shared_run::SharedRun;
+use super::update::{self, Retry};
 use super::{loading, presenting, saved_run, share};
 use crate::action::Button;
 use crate::board::origin;
@@ -261,6 +262,9 @@ impl Component for Front {
             (self.is_demo() && self.sheet.is_none()).then(|| presenting::on_print_key(open_handout(ctx, true)));
         if let Some(document) = web_sys::window().and_then(|window| window.document()) {
             document.set_title(&format!("{} · Replicarium", self.title().trim_end_matches('.')));
+        }
+        if self.find(".run > .failed").is_some() {
+            update::request(Retry::Nothing);
         }
         // A screen reader then reads where the link has led, unless the new page has placed the focus itself.
         if std::mem::take(&mut self.has_moved)

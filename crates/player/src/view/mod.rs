@@ -34,6 +34,7 @@ pub mod style;
 pub mod table;
 mod terms;
 mod time_slice;
+pub mod update;
 pub mod verbatim;
 mod why;
 
