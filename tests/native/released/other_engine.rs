@@ -102,6 +102,20 @@ fn a_saved_run_of_another_engine_opens_without_the_refused_command() {
 }
 
 #[test]
+fn a_saved_run_opens_without_a_refused_command_even_if_the_engine_version_is_the_same() {
+    let mut branches = Branches::from_bytes(&saved_runs(3, &[Some(ENGINE_VERSION); 2])).expect("it opens");
+    let turn = Turn::To(BranchId(1));
+    let mut opening = branches.opening_for(turn).expect("there is such a branch").expect("it has to be opened");
+    let opened = opening.go_on(|| true).expect("it opens").expect("there was time");
+    branches.turn(turn, Some(opened.session)).expect("it is the run of that branch");
+
+    let [crash, _, restart] = commands();
+    assert_eq!(branches.session().commands(), [crash, restart]);
+    let notice = branches.session().engine_notice().expect("there is a notice");
+    assert!(notice.starts_with("Another release") && notice.contains("Command 2"), "{notice}");
+}
+
+#[test]
 fn saved_runs_of_a_later_version_or_without_their_engines_are_refused() {
     for bytes in [saved_runs(4, &[None, None]), saved_runs(3, &[None])] {
         assert_eq!(Branches::from_bytes(&bytes).err(), Some(StoredError::Damaged));

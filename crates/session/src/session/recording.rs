@@ -46,7 +46,8 @@ pub(super) struct Recording {
 impl Recording {
     pub fn notice(&self) -> Option<String> {
         let engine = match &self.engine {
-            RecordedBy::ThisEngine => return None,
+            RecordedBy::ThisEngine if self.skipped.is_empty() => return None,
+            RecordedBy::ThisEngine => "Another release".to_owned(),
             RecordedBy::Unnamed => "An earlier engine".to_owned(),
             RecordedBy::Other(name) => format!("Another engine ({})", shortened(name)),
         };

@@ -57,11 +57,23 @@ impl Session {
         self.given
     }
 
-    /// Applies the commands due at the current time if fewer than `given` have been applied. A seek stops before them.
-    pub(super) fn catch_up(&mut self, given: usize) {
-        if self.given < given {
-            self.advance_without_saving(self.now());
+    /// Moves among the commands of the current time, until `given` commands have been applied or as close to that as
+    /// possible. A seek may stop before, between or after them, depending on where it started.
+    pub(super) fn seek_to_command(&mut self, given: usize) {
+        let now = self.now();
+        let earlier = self.commands.partition_point(|timed| timed.at < now);
+        let due = self.commands.partition_point(|timed| timed.at <= now);
+        let given = given.clamp(earlier, due);
+        if self.given == given {
+            return;
         }
+        if self.given > given {
+            self.saved.retain(|at, saved| at != now || saved.commands <= given);
+            self.go_to_saved(now);
+        }
+        let later = self.commands.split_off(given);
+        self.advance_without_saving(now);
+        self.commands.extend(later);
     }
 
     /// Whether there are recorded commands still to come, which a new command would discard.

@@ -51,17 +51,17 @@ impl Run {
         self.given
     }
 
-    /// Whether a session has this run's inputs and has applied the same number of commands.
+    /// Whether a session has this run's inputs. Its position may differ, because another engine may not reach the same
+    /// one.
     pub(crate) fn is_open_in(&self, session: &Session) -> bool {
         let has_same_inputs = self.scenario == *session.scenario() && self.seed == session.seed();
-        let run = self.as_replayed_in(session);
-        has_same_inputs && run.commands == session.commands() && run.given == session.given()
+        has_same_inputs && self.as_replayed_in(session).commands == session.commands()
     }
 
     /// The run without the commands that were skipped when `session` was opened from it.
     pub(in crate::session) fn as_replayed_in(&self, session: &Session) -> Cow<'_, Self> {
         let skipped = &session.recording.skipped;
-        if self.engine == RecordedBy::ThisEngine || skipped.is_empty() {
+        if self.is_validated || skipped.is_empty() {
             return Cow::Borrowed(self);
         }
         let kept = self.commands.iter().enumerate().filter(|(index, _)| skipped.binary_search(index).is_err());

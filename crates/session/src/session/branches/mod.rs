@@ -308,7 +308,7 @@ impl Branches {
             self.session = session;
         } else if self.has_same_inputs(run) {
             self.session.retrace(&run.commands, run.now, run.end);
-            self.session.catch_up(run.given);
+            self.session.seek_to_command(run.given);
         } else {
             let opened = Opening::of_run(run, Some(run.now)).finish::<StoredError>()?;
             self.session = opened.session;

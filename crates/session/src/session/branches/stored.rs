@@ -37,7 +37,7 @@ impl Branches {
     ///
     /// # Errors
     ///
-    /// If the bytes are damaged or from another version, or a command of the current run can't be applied.
+    /// If the bytes are damaged or from another version.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, StoredError> {
         let stored = StoredBranches::read(bytes)?;
         let opened = stored.opening().finish::<StoredError>()?;

@@ -229,3 +229,65 @@ fn switching_back_reapplies_a_command_at_the_current_time() {
     branches.switch(BranchId(1)).expect("the branch exists");
     assert_eq!(branches.session().view().servers.len(), 4);
 }
+
+/// Switches as the page does, which opens the run first.
+fn turn(branches: &mut Branches, turn: Turn) {
+    let opening = branches.opening_for(turn).expect("the branch exists");
+    let opened = opening.map(|opening| opening.finish::<StoredError>().expect("the run opens").session);
+    branches.turn(turn, opened).expect("the session is that of the run");
+}
+
+fn position(branches: &Branches) -> (Time, usize, String) {
+    let session = branches.session();
+    (session.now(), session.given(), session.trace_hash())
+}
+
+#[test]
+fn a_stored_branch_that_was_rewound_to_before_its_first_commands_opens() {
+    let mut branches = begin();
+    branches.apply(write("first.txt")).expect("the write is valid");
+    branches.apply(kill(1)).expect("the server is running");
+    advance_by(&mut branches, 50);
+    let future = position(&branches);
+    let session = branches.session_mut();
+    session.seek(session.start());
+    let rewound = position(&branches);
+    branches.apply(kill(2)).expect("the server is running");
+    advance_by(&mut branches, 500);
+    branches.apply(write("branch.txt")).expect("the write is valid");
+
+    let mut restored = Branches::from_bytes(&branches.to_bytes()).expect("the stored bytes are intact");
+    turn(&mut restored, Turn::To(BranchId(0)));
+    assert_eq!(position(&restored), rewound);
+    advance_by(&mut restored, 50);
+    assert_eq!(position(&restored), future);
+}
+
+#[test]
+fn a_stored_run_opens_before_between_or_after_the_commands_of_one_moment() {
+    for milliseconds in [0, 7, 1_000] {
+        for given in 0..=2 {
+            let mut branches = begin();
+            advance_by(&mut branches, milliseconds);
+            branches.apply(write("first.txt")).expect("the write is valid");
+            branches.apply(kill(1)).expect("the server is running");
+            let mut whole = branches.session().clone();
+            whole.advance(whole.now() + Span::from_millis(100));
+            branches.session_mut().seek_to_command(given);
+            let left = position(&branches);
+            assert_eq!(left.1, given);
+            let reload = |branches: &Branches| Branches::from_bytes(&branches.to_bytes()).expect("they are intact");
+            assert_eq!(position(&reload(&branches)), left);
+
+            branches.apply_aside(kill(2)).expect("the server is running");
+            for way_back in [Turn::To(BranchId(0)), Turn::Undo] {
+                for mut branches in [branches.clone(), reload(&branches)] {
+                    turn(&mut branches, way_back);
+                    assert_eq!(position(&branches), left, "{way_back:?} at {milliseconds} ms");
+                    advance_by(&mut branches, 100);
+                    assert_eq!(branches.session().trace_hash(), whole.trace_hash());
+                }
+            }
+        }
+    }
+}

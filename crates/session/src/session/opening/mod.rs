@@ -187,7 +187,7 @@ impl Opening {
     ///
     /// # Errors
     ///
-    /// If a command of a link or a stored run can't be applied, or a link exceeds the limits of a run.
+    /// If a command of a link can't be applied, a link exceeds the limits of a run, or a stored run is damaged.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Result<Option<Opened>, OpeningError> {
         if self.awaits_download() {
             return Ok(None);
@@ -312,7 +312,7 @@ impl Run {
     ///
     /// # Errors
     ///
-    /// If it is a stored run and one of its commands can't be applied.
+    /// If it is a damaged stored run. A command that can't be applied is skipped: see [`Session::engine_notice`].
     pub fn open(&self) -> Result<Session, StoredError> {
         let run = Arc::new(self.clone());
         Opening::of_run(&run, None).finish::<StoredError>().map(|opened| opened.session)

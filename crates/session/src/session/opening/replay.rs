@@ -19,7 +19,7 @@ use crate::session::{LinkError, Run, RunIsFull, Session, StoredError};
 pub(super) enum CommandSource {
     /// A link whose run ends at this time. A refused command is an error.
     Link(Time),
-    /// A stored run. A refused command is an error.
+    /// A stored run. A refused command is skipped.
     Stored,
     /// Another run, with times relative to its start. A refused command is skipped and counted.
     Other,
@@ -42,8 +42,6 @@ pub(super) struct Script {
     /// The time to advance to after the last command.
     pub until: Option<Time>,
     pub then: Then,
-    /// Another engine may have accepted a command that this one refuses. Such a command is skipped, whatever the
-    /// origin.
     pub engine: RecordedBy,
     pub saves_worlds: bool,
     pub waits: Waits,
@@ -60,6 +58,12 @@ impl Script {
             saves_worlds: true,
             waits: Waits::default(),
         }
+    }
+
+    /// Whether a recorded command that this engine refuses is skipped. Releases with the same engine version can
+    /// differ in what they accept, and a user has no other copy of a stored run, so that one always opens.
+    fn skips_refused(&self) -> bool {
+        self.origin == CommandSource::Stored || self.engine != RecordedBy::ThisEngine
     }
 }
 
@@ -110,7 +114,7 @@ pub(super) struct Replay {
     /// The number of commands taken from the script.
     taken: usize,
     /// Set during the final seek: the number of commands that must have been applied at its end.
-    catches_up: Option<usize>,
+    final_given: Option<usize>,
     is_over: bool,
     /// The target time.
     goal: Time,
@@ -141,7 +145,7 @@ impl Replay {
             leg: None,
             due: None,
             taken: 0,
-            catches_up: None,
+            final_given: None,
             is_over: false,
             goal,
             tally: (0, 0, 0),
@@ -194,7 +198,7 @@ impl Replay {
         if let Some(command) = self.script.commands.next() {
             self.taken += 1;
             // Another engine may have written the opening files sooner.
-            if self.script.engine != RecordedBy::ThisEngine && command.at < self.session.start {
+            if self.script.skips_refused() && command.at < self.session.start {
                 self.skip();
                 return Ok(());
             }
@@ -252,12 +256,16 @@ impl Replay {
             } += 1;
             return Ok(());
         }
+        if self.script.origin == CommandSource::Stored && self.session.check_room().is_err() {
+            self.skip();
+            return Ok(());
+        }
         let full = |full: RunIsFull| ReplayFailure { number: Some(self.taken), reason: Reason::Full(full) };
         self.session.check_room().map_err(full)?;
         let command = command.unpack().map_err(|reason| self.failure(reason))?;
         match self.session.apply(command) {
             Ok(_) => self.tally.0 += 1,
-            Err(error) if self.script.engine == RecordedBy::ThisEngine => return Err(self.failure(error.to_string())),
+            Err(error) if !self.script.skips_refused() => return Err(self.failure(error.to_string())),
             Err(_) => self.skip(),
         }
         Ok(())
@@ -271,8 +279,8 @@ impl Replay {
 
     /// Does the script's final seek, after all commands have been applied.
     fn end(&mut self) {
-        if let Some(given) = self.catches_up {
-            self.session.catch_up(given);
+        if let Some(given) = self.final_given {
+            self.session.seek_to_command(given);
             self.is_over = true;
             return;
         }
@@ -288,7 +296,7 @@ impl Replay {
                 let at = to.unwrap_or(session.start);
                 session.replace_commands(&run.commands, at, run.end);
                 self.leg = Some(IncrementalAdvance::to(session.restore_nearest(at)));
-                self.catches_up = Some(if to.is_some() { run.given() } else { 0 });
+                self.final_given = Some(if to.is_some() { run.given() } else { 0 });
             }
         }
     }
