@@ -102,6 +102,18 @@ fn the_student_the_revisions_and_the_shown_variants_are_kept() {
 }
 
 #[test]
+fn a_second_answer_doesnt_count_when_the_first_is_deleted_from_the_file() {
+    let stored = "progress = 1\n[exercise.x]\nseed = 1\nstep = 'why'\ndone = true\ntries = 2\n\
+                  streak = { first_seed = 1, start = 0, answers = [{ q = 'first' }], tries = 1 }\n\
+                  answers = { q = 'second' }\n";
+    let tab = tab(stored);
+    assert_eq!(draft(&tab, "x").answers, answers(&[("q", "second")]));
+    // The file that is handed in lacks the second answer, so there is none to fall back on.
+    let saved = tab.all_answers();
+    assert!(saved.contains("\"first\"") && !saved.contains("second"), "{saved}");
+}
+
+#[test]
 fn a_platforms_earlier_scores_count_there_even_without_their_answers() {
     let progress: Progress = read(&format!("{FIRST}\n\u{c}{}", r#"{"best":{"lose-an-ok":1,"the-ack":0.25}}"#));
     let percent = |learner| progress.standing(&learner, "the-ack").score().map(|score| score.out_of(100));

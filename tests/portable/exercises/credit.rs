@@ -81,19 +81,33 @@ fn three_of_four_criteria_score_more_than_two() {
     assert_eq!(scores(first_revision("size-the-quorums")), [2, 2]);
 }
 
+/// The score of each wrong attempt of a build challenge, in the order of its file.
+fn scores_of_wrong_attempts(id: &str) -> &'static [u32] {
+    match id {
+        "a-quick-standby" => &[1, 1, 1, 1],
+        "archive-on-a-budget" => &[4, 5, 5, 3],
+        "count-every-like" => &[1, 2, 2],
+        "eight-nines" => &[2, 2, 3],
+        "keep-the-website-up" => &[4, 4, 0, 6],
+        "no-rotten-read" => &[1, 0, 1, 0, 1],
+        "plan-the-recovery" => &[3, 4, 5, 4, 5],
+        "size-the-quorums" => &[5, 4, 5, 4],
+        "survive-any-server" => &[3, 4, 4, 4, 3, 3],
+        "survive-any-zone" => &[0, 4, 1, 0, 4, 0, 1],
+        "through-the-storm" => &[0, 2, 3, 3, 1, 1, 2, 4, 2, 1],
+        "within-a-budget" => &[1, 2, 2, 2, 3, 0],
+        _ => panic!("{id} needs the scores of its wrong attempts here"),
+    }
+}
+
 #[test]
-fn a_safe_design_gets_the_points_of_every_criterion_that_it_meets_and_any_other_those_that_it_achieved() {
+fn each_wrong_attempt_of_a_build_challenge_gets_its_exact_score() {
     crate::parallel::for_each(
         crate::depth::sample(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), 3),
         |exercise| {
-            for trial in &exercise.wrong {
-                let met = || exercise.criteria.iter().filter(|one| !trial.misses.contains(&one.id));
-                let achieved: u32 = met().filter(|one| !one.already).map(|one| one.points).sum();
-                let all = if achieved == 0 { 0 } else { met().map(|one| one.points).sum() };
-                let grade = grade(&exercise, &Submission::of(&exercise, Some(trial))).expect("it is graded");
-                let least = if super::safety::is_safe(&grade) { all } else { achieved };
-                assert!((least..=all).contains(&grade.score), "{}: {}", exercise.id, trial.title);
-            }
+            let score = |trial| grade(&exercise, &Submission::of(&exercise, Some(trial))).expect("it is graded").score;
+            let scores: Vec<u32> = exercise.wrong.iter().map(score).collect();
+            assert_eq!(scores, scores_of_wrong_attempts(&exercise.id), "{}", exercise.id);
         },
     );
 }

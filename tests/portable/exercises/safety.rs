@@ -24,7 +24,7 @@ fn safety_criteria(id: &str) -> &'static [&'static str] {
     }
 }
 
-pub(super) fn is_safe(grade: &Grade) -> bool {
+fn is_safe(grade: &Grade) -> bool {
     grade.criteria.iter().all(|one| one.passed || !safety_criteria(&grade.exercise).contains(&one.id.as_str()))
 }
 
