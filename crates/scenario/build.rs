@@ -13,8 +13,22 @@ fn main() -> io::Result<()> {
     let folder = format!("{here}{top}/scenarios");
     println!("cargo::rustc-env=SCENARIOS={folder}");
     println!("cargo::rerun-if-changed={folder}");
+    let mut earlier = Vec::new();
+    for entry in fs::read_dir(format!("{folder}/revisions"))? {
+        let path = entry?.path();
+        if let Some(revision) = path.file_name().and_then(|name| name.to_str()?.parse::<u8>().ok()) {
+            earlier.extend(digests(&path)?.into_iter().map(|digest| (digest, revision)));
+        }
+    }
+    earlier.sort_unstable();
+    let out = env::var("OUT_DIR").expect("cargo sets it");
+    fs::write(format!("{out}/digests.rs"), format!("{:?}", digests(Path::new(&folder))?))?;
+    fs::write(format!("{out}/earlier_digests.rs"), format!("{earlier:?}"))
+}
+
+fn digests(folder: &Path) -> io::Result<Vec<[u8; 8]>> {
     let mut digests = Vec::new();
-    for entry in fs::read_dir(&folder)? {
+    for entry in fs::read_dir(folder)? {
         let path = entry?.path();
         if let Some(slug) = path.file_name().and_then(|name| name.to_str()?.strip_suffix(".toml")) {
             let mut hasher = DefaultHasher::new();
@@ -24,5 +38,5 @@ fn main() -> io::Result<()> {
         }
     }
     digests.sort_unstable();
-    fs::write(Path::new(&env::var("OUT_DIR").expect("cargo sets it")).join("digests.rs"), format!("{digests:?}"))
+    Ok(digests)
 }

@@ -1,11 +1,12 @@
 // The whole storage of a browser in which a visitor used every part of release 3faa378b.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
 import { fillStorage, fixture } from "./released.mjs";
-import { says, speedUp } from "./simple.mjs";
+import { assertAccessible, says, speedUp } from "./simple.mjs";
 
 const { origin } = await serve({ "/site/": folder(dist), "/blank": () => "<!doctype html><title>Blank</title>" }, { hasIndex: false });
 const HOME = `${origin}/site/index.html`;
@@ -266,4 +267,41 @@ test("all the work in a released browser opens, continues, and is saved again", 
     await next.close();
   }
   await context.close();
+});
+
+test("captions from before a rewording come back, and those without a run can be downloaded", async () => {
+  // c4c281b3 told the opening scenario's story in other words, and so had another key for its captions.
+  const OLD_KEY = "replicarium-demo-1d985e7b";
+  const storage = fixture("3faa378b/browser-storage.json");
+  const { "replicarium-demo-b399c356": captions, ...rest } = storage.localStorage;
+  const orphan = { ...JSON.parse(captions.replace("A fourth server has joined.", "My scenario is gone.")), link: null };
+  const unattached = { "replicarium-demo-00000000": JSON.stringify(orphan), "replicarium-demo-00000001": '{"version":' };
+  const page = await visit(`${origin}/blank`, { width: 1440, height: 900 });
+  await page.evaluate(fillStorage, { ...storage, localStorage: { ...rest, ...unattached, [OLD_KEY]: captions } });
+  await page.goto(`${HOME}?lab`);
+  await openRun(page, "Three copies, at work");
+  await page.getByTestId("server-S4").waitFor();
+  await click(page, ...LAB_CAPTIONS);
+  const step = page.getByTestId("demo-step-1");
+  assert.equal(await step.inputValue(), "A fourth server has joined.");
+
+  const oldTab = await visit(`${origin}/blank`, { context: page.context() });
+  await step.fill("Edited in the new tab");
+  await until(() => oldTab.evaluate((key) => localStorage.getItem(key).includes("Edited in the new tab"), OLD_KEY), "the old tab has the edit");
+  await oldTab.evaluate(([key, text]) => localStorage.setItem(key, text), [OLD_KEY, captions.replace("A fourth", "One more")]);
+  await until(async () => (await step.inputValue()) === "One more server has joined.", "the new tab has the old tab's edit");
+  await oldTab.close();
+
+  const list = page.getByTestId("demo-elsewhere");
+  await list.locator("summary").click();
+  await assertAccessible(page);
+  const downloaded = async (hasText) => {
+    const button = list.getByRole("listitem").filter({ hasText }).getByRole("button", { name: "Download" });
+    const [download] = await Promise.all([page.waitForEvent("download"), button.click()]);
+    return readFileSync(await download.path(), "utf8");
+  };
+  assert.match(await downloaded("My scenario is gone."), /\[\[step\]\]\ntime = ".+"\ntext = "My scenario is gone\."/);
+  assert.equal(await downloaded("damaged"), '{"version":');
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
 });

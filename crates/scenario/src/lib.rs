@@ -264,6 +264,13 @@ impl Scenario {
         built_in::has_text(&self.slug, &self.source) && self.as_written().is_ok_and(|written| written == *self)
     }
 
+    /// Which revision of the built-in scenario with its slug it was read from, whatever its overrides.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn built_in_revision(&self) -> Option<usize> {
+        built_in::revision(&self.slug, &self.source)
+    }
+
     /// The name of its file: the slug and `.toml`.
     #[must_use]
     pub fn file_name(&self) -> String {

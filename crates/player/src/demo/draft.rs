@@ -100,13 +100,22 @@ pub(crate) struct Draft {
     /// Whether readers see the table, if the author has chosen.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) is_table: Option<bool>,
+    /// The IDs that its scenario had whenever it was saved. Releases up to 3faa378b neither write nor keep them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) scenario_ids: Vec<String>,
 }
 
 impl Draft {
     /// The draft before any edit. It has the title and the steps of a user's own scenario.
     pub(crate) fn of(scenario: &Scenario) -> Self {
-        let mut draft =
-            Self { version: VERSION, title: DEFAULT_TITLE.to_owned(), steps: Vec::new(), link: None, is_table: None };
+        let mut draft = Self {
+            version: VERSION,
+            title: DEFAULT_TITLE.to_owned(),
+            steps: Vec::new(),
+            link: None,
+            is_table: None,
+            scenario_ids: Vec::new(),
+        };
         if is_own(scenario) {
             draft.title.clone_from(&scenario.title);
             draft.steps = scenario.as_written().map(imported_steps).unwrap_or_default();
@@ -121,6 +130,14 @@ impl Draft {
     pub(crate) fn to_json(&self) -> String {
         // Strings and numbers always have an encoding.
         serde_json::to_string(self).unwrap_or_default()
+    }
+
+    /// The title and all steps, to paste into a scenario file.
+    pub(crate) fn to_toml(&self) -> String {
+        let link = self.link.as_ref().map(|link| format!("# The link to the captioned run: {link}\n"));
+        let mut text = format!("{}title = {}\n", link.unwrap_or_default(), toml_string(&self.title));
+        text.extend(self.steps.iter().map(DraftStep::to_toml));
+        text
     }
 
     /// Adds a step at the session's present moment, and returns its index.

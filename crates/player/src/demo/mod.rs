@@ -6,6 +6,8 @@ mod authored;
 pub(crate) mod draft;
 pub(crate) mod export;
 pub(crate) mod fingerprint;
+pub(crate) mod identity;
+pub(crate) mod library;
 pub(crate) mod omission;
 mod outcome;
 pub(crate) mod snippet;

@@ -5,8 +5,11 @@ mod claims;
 mod demo;
 mod guide;
 mod hints;
+mod library;
 mod names;
 mod quorums;
+#[cfg(not(target_arch = "wasm32"))]
+mod rewording;
 mod sites;
 mod steps;
 mod systems;

@@ -148,10 +148,24 @@ static LISTED: LazyLock<Vec<(&str, &str)>> = LazyLock::new(|| {
 ///
 /// It compares digests, so that a program which only writes links contains none of the texts.
 pub(crate) fn has_text(slug: &str, text: &str) -> bool {
+    include!(concat!(env!("OUT_DIR"), "/digests.rs")).contains(&digest(slug, text))
+}
+
+/// The revision of the built-in scenario that has this slug and this text, counted from 1.
+pub(crate) fn revision(slug: &str, text: &str) -> Option<usize> {
+    const EARLIER_DIGESTS: &[([u8; 8], u8)] = &include!(concat!(env!("OUT_DIR"), "/earlier_digests.rs"));
+    if has_text(slug, text) {
+        return Some(earlier(slug).count() + 1);
+    }
+    let digest = digest(slug, text);
+    EARLIER_DIGESTS.iter().find(|(known, _)| *known == digest).map(|(_, revision)| usize::from(*revision))
+}
+
+fn digest(slug: &str, text: &str) -> [u8; 8] {
     let mut hasher = DefaultHasher::new();
     hasher.write(slug.as_bytes());
     hasher.write(text.as_bytes());
-    include!(concat!(env!("OUT_DIR"), "/digests.rs")).contains(&hasher.finish().to_le_bytes())
+    hasher.finish().to_le_bytes()
 }
 
 /// All built-in scenarios.

@@ -5,15 +5,16 @@ use std::cell::Cell;
 use gloo::events::EventListener;
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::Span;
-use replicarium_engine::text::counted;
 use replicarium_scenario::{STEPS_LIMIT, TITLE_LIMIT_CHARACTERS};
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use super::props::{Host, Page, Props};
-use super::storage::{self, Loaded, Stored};
+use super::others;
+use super::props::{Page, Props};
+use super::storage::{self, Loaded};
 use crate::demo::draft::{Draft, DraftStep, StepProblem, escaped};
 use crate::demo::fingerprint::Fingerprints;
+use crate::demo::library::{Others, Stored};
 
 thread_local! {
     /// A caption that was typed, but not added before its dialog closed.
@@ -30,7 +31,7 @@ pub(super) enum Message {
     MoveToNow(usize),
     Remove(usize),
     Reset,
-    /// Edits the demo with this index among the others.
+    /// Edits the demo with this index among those of other runs.
     Switch(usize),
     Undo,
     /// Another tab has changed the steps of a demo.
@@ -38,9 +39,8 @@ pub(super) enum Message {
 }
 
 pub(super) struct Editor {
-    draft: Draft,
-    slot: usize,
-    others: Vec<Stored>,
+    own: Stored,
+    others: Others,
     warning: Option<&'static str>,
     run: Fingerprints,
     /// The caption of the new step, until it is added.
@@ -61,10 +61,9 @@ impl Component for Editor {
 
     fn create(ctx: &Context<Self>) -> Self {
         let Props { page, run, .. } = ctx.props();
-        let Loaded { own: Stored { slot, draft }, others, warning } = storage::load(&run.session);
+        let Loaded { own, others, warning } = storage::load(&run.session);
         Self {
-            draft,
-            slot,
+            own,
             others,
             warning,
             run: Fingerprints::of(&run.session),
@@ -88,10 +87,10 @@ impl Component for Editor {
                 self.new_text = Some(text);
                 return true;
             }
-            // The next change here would otherwise overwrite that tab's steps.
+            // The next change here would otherwise begin a second version of the demo.
             Message::Stored => {
                 let Loaded { own, others, warning } = storage::load(session);
-                Stored { slot: self.slot, draft: self.draft } = own;
+                self.own = own;
                 self.others = others;
                 self.warning = warning;
                 return true;
@@ -113,37 +112,36 @@ impl Component for Editor {
                 self.status = format!("Added step {number}.");
             }
             Message::Edit(index, _) | Message::Confirm(index) | Message::MoveToNow(index) | Message::Remove(index)
-                if index >= self.draft.steps.len() => {}
-            Message::Title(title) => self.draft.title = title,
-            Message::Edit(index, text) => self.draft.steps[index].text = text,
-            Message::Confirm(index) => self.draft.steps[index].confirm(&self.run),
+                if index >= self.own.draft.steps.len() => {}
+            Message::Title(title) => self.own.draft.title = title,
+            Message::Edit(index, text) => self.own.draft.steps[index].text = text,
+            Message::Confirm(index) => self.own.draft.steps[index].confirm(&self.run),
             Message::Remove(index) => {
-                self.before_removal = Some(self.draft.clone());
-                self.draft.steps.remove(index);
+                self.before_removal = Some(self.own.draft.clone());
+                self.own.draft.steps.remove(index);
                 self.status = format!("Removed step {}.", index + 1);
             }
             Message::MoveToNow(index) => {
-                self.before_removal = Some(self.draft.clone());
-                let step = self.draft.steps.remove(index);
+                self.before_removal = Some(self.own.draft.clone());
+                let step = self.own.draft.steps.remove(index);
                 let number = self.add(ctx.props(), &step.text);
                 self.status = format!("Moved the caption to this moment, as step {number}.");
             }
             Message::Reset => {
-                self.before_removal = Some(std::mem::replace(&mut self.draft, Draft::of(session.scenario())));
+                self.before_removal = Some(std::mem::replace(&mut self.own.draft, Draft::of(session.scenario())));
                 self.status.push_str("Discarded your captions.");
             }
             Message::Switch(index) => {
-                let Some(other) = self.others.get_mut(index) else { return true };
-                std::mem::swap(&mut self.draft, &mut other.draft);
-                std::mem::swap(&mut self.slot, &mut other.slot);
-                self.others.retain(|other| !other.draft.steps.is_empty());
+                let Some(other) = self.others.runs.get_mut(index) else { return true };
+                std::mem::swap(&mut self.own, other);
+                self.others.runs.retain(|other| !other.draft.steps.is_empty());
             }
             Message::Undo => {
                 let Some(draft) = before_removal else { return true };
-                self.draft = draft;
+                self.own.draft = draft;
             }
         }
-        self.warning = storage::save(session.scenario(), self.slot, &self.draft);
+        self.warning = storage::save(session.scenario(), &mut self.own);
         true
     }
 
@@ -176,14 +174,14 @@ impl Component for Editor {
             <>
                 if let Some(text) = &self.new_text { { self.form(ctx, text) } }
                 if let Some(warning) = self.warning { <p class="share-warning" role="alert">{ warning }</p> }
-                if !self.draft.steps.is_empty() { { self.list(ctx) } }
-                if !self.others.is_empty() { { self.other_demos(ctx) } }
+                if !self.own.draft.steps.is_empty() { { self.list(ctx) } }
+                { others::draw(&self.others, props.host, &ctx.link().callback(Message::Switch)) }
                 <div class="share-row demo-footer">
                     <p role="status" data-testid="demo-status">{ self.status.clone() }</p>
                     if self.before_removal.is_some() {
                         <button type="button" data-testid="demo-undo" onclick={ctx.link().callback(|_| Message::Undo)}>{ "Undo" }</button>
                     }
-                    if !self.draft.steps.is_empty() { { Page::Preview.button(&open) }{ Page::Share.button(&open) } }
+                    if !self.own.draft.steps.is_empty() { { Page::Preview.button(&open) }{ Page::Share.button(&open) } }
                     if !is_new_step {
                         <button type="button" class="next primary" data-testid="demo-continue" ref={self.main_control.clone()}
                             onclick={props.close.reform(drop)}>{ "Back to the run" }</button>
@@ -198,10 +196,6 @@ fn typed(event: &InputEvent) -> String {
     event.target_unchecked_into::<HtmlTextAreaElement>().value()
 }
 
-fn address(host: Host, link: &str) -> String {
-    if host == Host::Front { format!("#/view/{link}") } else { format!("#{link}") }
-}
-
 fn rounded(at: Span) -> String {
     shown(Span::from_millis(at.as_micros() / 1_000))
 }
@@ -211,7 +205,7 @@ impl Editor {
     fn add(&mut self, props: &Props, text: &str) -> usize {
         // A step shows everything that happens at its time, so the next action must come later.
         props.advance.emit(props.run.session.now() + Span::from_micros(1));
-        self.draft.add(&props.run.session, text) + 1
+        self.own.draft.add(&props.run.session, text) + 1
     }
 
     fn has_typed_text(&self, props: &Props) -> bool {
@@ -220,7 +214,7 @@ impl Editor {
 
     /// Why the new step can't be added.
     fn obstacle(&self) -> Option<String> {
-        if self.draft.steps.len() >= STEPS_LIMIT {
+        if self.own.draft.steps.len() >= STEPS_LIMIT {
             return Some(format!("A demo has at most {STEPS_LIMIT} steps. Remove one first."));
         }
         StepProblem::of_text(self.new_text.as_ref()?).map(|problem| problem.to_string())
@@ -260,38 +254,21 @@ impl Editor {
                 <div class="share-row demo-title">
                     <label for="demo-title">{ "Title" }</label>
                     <input id="demo-title" type="text" dir="auto" maxlength={TITLE_LIMIT_CHARACTERS.to_string()} data-testid="demo-title"
-                        value={self.draft.title.clone()} {oninput} />
+                        value={self.own.draft.title.clone()} {oninput} />
                     <button type="button" class="demo-action" data-testid="demo-reset" onclick={ctx.link().callback(|_| Message::Reset)}>{ "Discard my captions" }</button>
                 </div>
                 { self.earlier_run(ctx.props()) }
-                <ol class="demo-steps">{ for self.draft.steps.iter().enumerate().map(|(index, step)| self.step(ctx, index, step)) }</ol>
+                <ol class="demo-steps">{ for self.own.draft.steps.iter().enumerate().map(|(index, step)| self.step(ctx, index, step)) }</ol>
             </>
-        }
-    }
-
-    fn other_demos(&self, ctx: &Context<Self>) -> Html {
-        let item = |(index, Stored { draft, .. }): (usize, &Stored)| {
-            let href = draft.link.as_ref().map(|link| address(ctx.props().host, link));
-            html! {
-                <li class="share-row">
-                    <a {href} target="_blank" dir="auto">{ format!("{} ({})", draft.title, counted(draft.steps.len() as u64, "step")) }</a>
-                    <button type="button" class="demo-action" onclick={ctx.link().callback(move |_| Message::Switch(index))}>{ "Edit it in this run" }</button>
-                </li>
-            }
-        };
-        html! {
-            <details data-testid="demo-others">
-                <summary>{ "Your demos of other runs" }</summary>
-                <ul>{ for self.others.iter().enumerate().map(item) }</ul>
-            </details>
         }
     }
 
     /// Offers to return to the captioned run, if this one differs from it.
     fn earlier_run(&self, props: &Props) -> Option<Html> {
-        let link = self.draft.link.as_ref()?;
-        let has_changed = self.draft.steps.iter().any(|step| step.problem(&self.run) == Some(StepProblem::RunChanged));
-        let href = address(props.host, link);
+        let link = self.own.draft.link.as_ref()?;
+        let has_changed =
+            self.own.draft.steps.iter().any(|step| step.problem(&self.run) == Some(StepProblem::RunChanged));
+        let href = props.host.address(link);
         has_changed.then(|| html! {
             <p class="share-note"><a {href} target="_blank" data-testid="demo-earlier-run">{ "Open the run that you captioned last, in a new tab" }</a></p>
         })

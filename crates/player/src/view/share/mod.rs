@@ -2,6 +2,7 @@
 
 mod editor;
 mod links;
+mod others;
 mod output;
 mod props;
 mod storage;

@@ -7,9 +7,10 @@ use yew::prelude::*;
 
 use super::links;
 use super::props::{Host, Page, Props};
-use super::storage::{self, Loaded, Stored};
+use super::storage::{self, Loaded};
 use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
+use crate::demo::library::Stored;
 use crate::demo::omission::Omission;
 use crate::table;
 use crate::view::time_slice::{NextSlice, time_slice};
@@ -80,9 +81,9 @@ impl Component for Output {
             Message::ToggleTable => {
                 self.is_table = self.is_table.map(|is_table| !is_table);
                 let scenario = ctx.props().run.session.scenario();
-                let Stored { slot, mut draft } = storage::load(&ctx.props().run.session).own;
-                draft.is_table = self.is_table;
-                self.warning = storage::save(scenario, slot, &draft);
+                let mut own = storage::load(&ctx.props().run.session).own;
+                own.draft.is_table = self.is_table;
+                self.warning = storage::save(scenario, &mut own);
             }
             Message::Save => {
                 let Some(Ok(export)) = &self.result else { return false };

@@ -55,6 +55,13 @@ pub enum Host {
     Exercise,
 }
 
+impl Host {
+    /// The address that opens a link in this view.
+    pub(super) fn address(self, link: &str) -> String {
+        if self == Self::Front { format!("#/view/{link}") } else { format!("#{link}") }
+    }
+}
+
 /// A run as it was when a dialog opened.
 #[derive(Clone)]
 pub struct RunSnapshot {

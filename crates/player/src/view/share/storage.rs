@@ -9,31 +9,23 @@ use replicarium_session::Session;
 use web_sys::Storage;
 use yew::Callback;
 
-use crate::demo::draft::Draft;
-use crate::demo::fingerprint::{Fingerprints, checksum};
+use crate::demo::fingerprint::Fingerprints;
+use crate::demo::identity::Identity;
+use crate::demo::library::{KEY_PREFIX, Library, Others, Stored, identity_of_key};
 
-const KEY_PREFIX: &str = "replicarium-demo-";
 const UNSAVED_WARNING: &str =
     "This browser can't store your steps, so a reload would lose them. Save the file under Share.";
 const UNREADABLE_WARNING: &str =
     "The steps that this browser stored for this scenario are damaged or from a later version.";
 
 thread_local! {
-    /// The drafts that the browser refused to store, by their keys.
-    static UNSAVED: RefCell<BTreeMap<String, Draft>> = RefCell::default();
-}
-
-/// A draft, and its place among those of its scenario.
-#[derive(Clone)]
-pub(super) struct Stored {
-    pub(super) slot: usize,
-    pub(super) draft: Draft,
+    /// The texts that the browser refused to store, by their keys.
+    static UNSAVED: RefCell<BTreeMap<String, String>> = RefCell::default();
 }
 
 pub(super) struct Loaded {
     pub(super) own: Stored,
-    /// The demos of the scenario's other runs.
-    pub(super) others: Vec<Stored>,
+    pub(super) others: Others,
     pub(super) warning: Option<&'static str>,
 }
 
@@ -41,52 +33,32 @@ fn storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-fn key(scenario: &Scenario, slot: usize) -> String {
-    let first = format!("{KEY_PREFIX}{:08x}", checksum(&scenario.source));
-    if slot == 0 { first } else { format!("{first}-{slot}") }
-}
-
-/// Each slot's draft, or none if it can't be read.
-fn slots(scenario: &Scenario) -> Vec<Option<Draft>> {
-    let read = |slot| {
-        let key = key(scenario, slot);
-        if let Some(draft) = UNSAVED.with_borrow(|unsaved| unsaved.get(&key).cloned()) {
-            return Some(Some(draft));
-        }
-        Some(Draft::from_json(&storage()?.get_item(&key).ok()??))
-    };
-    (0..).map_while(read).collect()
-}
-
-fn slot_of(run: &Fingerprints, slots: &[Option<Draft>]) -> Option<usize> {
-    let rank =
-        |slot: &usize| slots[*slot].as_ref().and_then(|draft| Some((draft.shared_steps(run)?, draft.steps.len())));
-    (0..slots.len()).filter(|slot| rank(slot).is_some()).max_by_key(rank)
+fn library() -> Library {
+    let mut library = Library::default();
+    if let Some(storage) = storage() {
+        let keys = (0..storage.length().unwrap_or(0)).filter_map(|index| storage.key(index).ok()?);
+        let entry = |key: String| storage.get_item(&key).ok()?.map(|text| (key, text));
+        library.0.extend(keys.filter(|key| key.starts_with(KEY_PREFIX)).filter_map(entry));
+    }
+    UNSAVED.with_borrow(|unsaved| library.0.extend(unsaved.clone()));
+    library
 }
 
 /// The steps of a run after the edits that the browser has stored; none if there are no edits.
 #[must_use]
 pub fn edited_steps(session: &Session) -> Option<Vec<StoryStep>> {
-    let run = Fingerprints::of(session);
-    let slots = slots(session.scenario());
-    Some(slots[slot_of(&run, &slots)?].as_ref()?.story_steps(&run))
+    let (own, _) = library().find(session, &Identity::of(session.scenario()));
+    Some(own?.draft.story_steps(&Fingerprints::of(session)))
 }
 
 pub(super) fn load(session: &Session) -> Loaded {
-    let scenario = session.scenario();
-    let mut slots = slots(scenario);
-    let found = slot_of(&Fingerprints::of(session), &slots);
-    let slot = found.unwrap_or(slots.len());
-    let is_unsaved = UNSAVED.with_borrow(|unsaved| unsaved.contains_key(&key(scenario, slot)));
-    let is_unreadable = found.is_none() && slots.contains(&None);
+    let identity = Identity::of(session.scenario());
+    let (own, others) = library().open(session, &identity);
+    let is_unsaved = UNSAVED.with_borrow(|unsaved| unsaved.contains_key(&own.key));
+    let is_unreadable =
+        own.text.is_none() && others.unreadable.iter().any(|(key, _)| identity.has_any(identity_of_key(key).ids()));
     let warning = is_unsaved.then_some(UNSAVED_WARNING).or(is_unreadable.then_some(UNREADABLE_WARNING));
-    let draft = slots.get_mut(slot).and_then(Option::take).unwrap_or_else(|| Draft::of(scenario));
-    let others = slots.into_iter().enumerate().filter_map(|(slot, draft)| Some(Stored { slot, draft: draft? }));
-    Loaded {
-        own: Stored { slot, draft },
-        others: others.filter(|other| !other.draft.steps.is_empty()).collect(),
-        warning,
-    }
+    Loaded { own, others, warning }
 }
 
 /// Reports each change that another tab makes to a draft.
@@ -101,13 +73,13 @@ pub(super) fn listen(changed: Callback<()>) -> Option<EventListener> {
 }
 
 /// Returns a warning if the draft will not survive a reload.
-pub(super) fn save(scenario: &Scenario, slot: usize, draft: &Draft) -> Option<&'static str> {
-    let key = key(scenario, slot);
-    if storage().is_some_and(|storage| storage.set_item(&key, &draft.to_json()).is_ok()) {
-        UNSAVED.with_borrow_mut(|unsaved| unsaved.remove(&key));
+pub(super) fn save(scenario: &Scenario, stored: &mut Stored) -> Option<&'static str> {
+    let text = library().prepare_save(stored, &Identity::of(scenario));
+    if storage().is_some_and(|storage| storage.set_item(&stored.key, &text).is_ok()) {
+        UNSAVED.with_borrow_mut(|unsaved| unsaved.remove(&stored.key));
         crate::view::run_store::request_persistence();
         return None;
     }
-    UNSAVED.with_borrow_mut(|unsaved| unsaved.insert(key, draft.clone()));
+    UNSAVED.with_borrow_mut(|unsaved| unsaved.insert(stored.key.clone(), text));
     Some(UNSAVED_WARNING)
 }
