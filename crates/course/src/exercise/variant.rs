@@ -264,6 +264,26 @@ mod tests {
         }
     }
 
+    /// A stored streak has only its first seed. Its later variants depend on which name draws the most text.
+    #[test]
+    #[cfg(feature = "built-in")]
+    fn no_rewording_has_changed_the_story_variable_of_a_built_in_streak() {
+        for (path, source) in crate::BUILT_IN.iter().chain(crate::EARLIER_REVISIONS) {
+            let file = format!("{path}.toml");
+            if crate::Exercise::parse(&file, source).expect("it is valid").streak().is_none() {
+                continue;
+            }
+            let expected = match path.rsplit('/').next() {
+                Some("how-long-it-waits") => "who",
+                Some("what-the-heal-undid") => "tale",
+                _ => "case",
+            };
+            let choices = Choices::of(&file, source);
+            let story = choices.story.map(|place| choices.counts[place].0.as_str());
+            assert_eq!(story, Some(expected), "{path}");
+        }
+    }
+
     #[test]
     fn an_order_is_a_permutation() {
         let mut seen = order(9, "q", 5);
