@@ -48,6 +48,7 @@ fn a_lesson_is_packed_with_only_its_own_challenge() {
     let names: Vec<&str> = files.iter().map(|(name, _)| name.as_str()).collect();
     let expected = [
         "imsmanifest.xml",
+        "embed/revision.txt",
         "embed/scorm.html",
         "exercises/course.toml",
         "exercises/lose-an-ok.toml",
@@ -55,13 +56,37 @@ fn a_lesson_is_packed_with_only_its_own_challenge() {
         "index.html",
     ];
     assert_eq!(names, expected);
-    assert!(files[2].1.contains("waiting-for-some") && !files[2].1.contains("lose-an-ok"), "{}", files[2].1);
+    assert!(files[3].1.contains("waiting-for-some") && !files[3].1.contains("lose-an-ok"), "{}", files[3].1);
     // The same site gives the same package, byte for byte.
     let first = fs::read(&path).expect("it is there");
     pack();
     assert_eq!(fs::read(&path).expect("it is there"), first);
     replicarium(&["package", &site, "lose-an-ok", "--assessment", "--to", &to]);
     assert!(contents(&path)[0].1.contains("?scorm=1.2&amp;feedback=assessment") && !files[0].1.contains("feedback"));
+}
+
+#[test]
+fn a_package_names_its_revision_asks_for_no_worker_and_warns_of_its_size() {
+    let site = site("package-revision");
+    let path = site.with_extension("zip");
+    fs::write(site.join("offline.json"), r#"{ "version": "0123456789abcdef" }"#).unwrap();
+    fs::write(site.join("index.html"), "version 0123456789abcdef").unwrap();
+    fs::write(site.join("lab-0123456789abcdef.css"), "x").unwrap();
+    let pack = || replicarium(&["package", site.to_str().unwrap(), "--to", path.to_str().unwrap()]);
+    let text = |name: &str| contents(&path).into_iter().find(|(path, _)| path == name).unwrap().1;
+    assert_eq!(pack().err, "");
+    assert_eq!(text("index.html"), "version no-version");
+    let list = text("embed/revision.txt");
+    let (revision, files) = list.split_once('\n').unwrap();
+    assert_eq!(files, "embed/scorm.html\nexercises/course.toml\nexercises/repair.toml\nindex.html\n");
+    assert!(text("exercises/course.toml").contains(revision));
+
+    let mut rng = fastrand::Rng::with_seed(1);
+    let large: String = (0..3_000_000).map(|_| rng.alphanumeric()).collect();
+    fs::write(site.join("exercises/repair.toml"), large).unwrap();
+    let ended = pack();
+    assert!(ended.code == Some(0) && ended.err.contains("must accept uploads of 3 MB"), "{}", ended.err);
+    assert!(!text("embed/revision.txt").starts_with(revision));
 }
 
 #[test]
@@ -97,10 +122,10 @@ fn an_exercise_with_any_file_name_is_packed_under_a_short_name_and_its_submissio
         let ended = replicarium(&["package", site.to_str().unwrap(), exercise, "--to", to.to_str().unwrap()]);
         assert!(ended.code == Some(0) && ended.err.contains(&format!("short name {id}")), "{}", ended.err);
         let files = contents(&to);
-        let map = replicarium::exercise::Course::read("course.toml", &files[2].1).unwrap();
-        assert_eq!((map.entries[0].id.as_str(), &files[3].0), (id, &format!("exercises/{id}.toml")));
-        let packed = replicarium::exercise::Exercise::parse("a.toml", &files[3].1).unwrap();
-        assert!(packed.solutions.is_empty() && packed.wrong.is_empty() && packed.teacher.is_none(), "{}", files[3].1);
+        let map = replicarium::exercise::Course::read("course.toml", &files[3].1).unwrap();
+        assert_eq!((map.entries[0].id.as_str(), &files[4].0), (id, &format!("exercises/{id}.toml")));
+        let packed = replicarium::exercise::Exercise::parse("a.toml", &files[4].1).unwrap();
+        assert!(packed.solutions.is_empty() && packed.wrong.is_empty() && packed.teacher.is_none(), "{}", files[4].1);
         for named in [id, name] {
             fs::write(&submission, crate::grade::GOOD.replace("lose-an-ok", named)).unwrap();
             let graded = replicarium(&["grade", exercise, submission.to_str().unwrap()]);
@@ -133,7 +158,7 @@ fn a_course_is_packed_in_its_order_and_without_solutions() {
         let ended = replicarium(&["package", site.to_str().unwrap(), &course, "--to", to.to_str().unwrap()]);
         assert!(ended.out.contains("Clinic <IT>, 3 exercises"), "{}", ended.err);
         let files = contents(&to);
-        let map = replicarium::exercise::Course::read("course.toml", &files[2].1).unwrap();
+        let map = replicarium::exercise::Course::read("course.toml", &files[3].1).unwrap();
         assert!(map.entries.iter().map(|entry| &entry.id).eq(["the-flood", "keep-the-dose", "lose-an-ok"]));
         assert_eq!(files.iter().filter(|(name, _)| name.starts_with("exercises/")).count(), 4);
         assert!(!files.iter().any(|(_, text)| text.contains("[[solution]]")));

@@ -1,6 +1,7 @@
 //! `replicarium package`: a lesson, a challenge or the whole course as a SCORM package.
 
 mod manifest;
+mod revision;
 
 use std::io::{Cursor, Write as _};
 use std::path::{Path, PathBuf};
@@ -17,8 +18,8 @@ use crate::host::{Host, Outcome};
 use crate::site::{Site, selection};
 use crate::text::{Lines, count, quoted_path};
 
-/// A platform caches its packages itself, so they don't need these files.
-const SERVICE_WORKER: [&str; 2] = ["offline.js", "offline.json"];
+/// PHP's default `upload_max_filesize`.
+const USUAL_UPLOAD_LIMIT_BYTES: usize = 2 << 20;
 
 #[derive(Args)]
 pub struct Arguments {
@@ -65,9 +66,8 @@ pub fn package(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     let (folder, names) = operands(host, arguments)?;
     let mut site = Site::read(host, &folder)?;
     let catalog = Catalog::new(host)?;
-    for path in SERVICE_WORKER {
-        site.remove(path);
-    }
+    // A platform needs a network anyway, and may give each revision another address.
+    site.remove_service_worker();
     let own_course = course_among(host, &catalog, &names)?;
     let names = own_course.as_ref().map_or(&names, |course| &course.names);
     let exercises = selection::load(host, &catalog, names)?;
@@ -83,6 +83,7 @@ pub fn package(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         (None, [only]) if own_course.is_none() => &only.title,
         (None, _) => &course.title,
     };
+    revision::mark(&mut site);
     let manifest =
         manifest::manifest(arguments.scorm, title, arguments.assessment, site.files().map(|(path, _)| path))?;
     let bytes = zip(&manifest, &site).context("the package can't be made")?;
@@ -97,6 +98,13 @@ pub fn package(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     let mut lines = Lines::default();
     lines.add(format_args!("{}: {title}, {exercises}, for SCORM {version}, {size} kB", path.display()));
     host.print(&lines.finish())?;
+    if bytes.len() > USUAL_UPLOAD_LIMIT_BYTES {
+        let megabytes = bytes.len().div_ceil(1 << 20);
+        host.note(&format!(
+            "your platform must accept uploads of {megabytes} MB. With PHP's defaults, Moodle and Forma accept only \
+             2 MB; if the upload fails, ask your administrator to raise upload_max_filesize and post_max_size"
+        ));
+    }
     Ok(Outcome::Success)
 }
 

@@ -16,7 +16,7 @@ use crate::text::quoted_path;
 /// Every built site has these files.
 const REQUIRED: [&str; 3] = ["index.html", MAP, "embed/scorm.html"];
 /// The course map.
-const MAP: &str = "exercises/course.toml";
+pub const MAP: &str = "exercises/course.toml";
 const WORKSHOP_PAGE: &str = "workshop/index.html";
 /// The workshop's page needs at least one task, and this one leaves the design to the visitor.
 const OPEN_TASK: &str = "own-protocol";
@@ -47,8 +47,18 @@ impl Site {
         self.0.get(path).map(Vec::as_slice)
     }
 
-    pub fn remove(&mut self, path: &str) {
-        self.0.remove(path);
+    pub fn insert(&mut self, path: &str, text: String) {
+        self.0.insert(path.to_owned(), text.into_bytes());
+    }
+
+    /// Removes the service worker, and the version with which the page would ask for it.
+    pub fn remove_service_worker(&mut self) {
+        self.0.remove("offline.js");
+        let list = self.0.remove("offline.json").unwrap_or_default();
+        let list: serde_json::Value = serde_json::from_slice(&list).unwrap_or_default();
+        if let Some(version) = list["version"].as_str() {
+            self.edit("index.html", |page| page.replace(version, "no-version"));
+        }
     }
 
     fn has_exercise(&self, id: &str) -> bool {
@@ -97,7 +107,7 @@ impl Site {
         self.0.insert(MAP.to_owned(), map.into_bytes());
     }
 
-    fn edit(&mut self, path: &str, change: impl FnOnce(&str) -> String) {
+    pub fn edit(&mut self, path: &str, change: impl FnOnce(&str) -> String) {
         if let Some(bytes) = self.0.get_mut(path) {
             *bytes = change(&String::from_utf8_lossy(bytes)).into_bytes();
         }
