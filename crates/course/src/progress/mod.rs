@@ -7,6 +7,7 @@
 mod counting;
 pub(crate) mod course_submission;
 mod draft;
+mod first_answers;
 mod format;
 mod graded_try;
 mod learner;

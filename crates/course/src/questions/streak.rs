@@ -115,6 +115,18 @@ impl Streak {
         self.start.0.saturating_add(self.answered())
     }
 
+    /// The answers to the variant at this place in the sequence, if it is one of these tries.
+    pub(crate) fn answers_to(&self, place: u32) -> Option<&Answers> {
+        self.answers.get(place.checked_sub(self.start.0)? as usize)
+    }
+
+    /// Whether it can have followed an earlier streak: it answers no variant differently that the earlier one has used.
+    pub(crate) fn continues(&self, earlier: &Self) -> bool {
+        self.first_seed == earlier.first_seed
+            && self.used() >= earlier.used()
+            && (self.start.0..earlier.used()).all(|place| self.answers_to(place) == earlier.answers_to(place))
+    }
+
     /// An empty streak at the same place in the sequence, so that the answered variants never count again.
     pub(crate) fn without_answers(&self) -> Self {
         Self { start: Whole(self.used()), answers: Vec::new(), tries: 0, right: false, ..*self }

@@ -1,6 +1,7 @@
 //! The course: its map, and an exercise beside the live cluster.
 
 mod abandoned;
+mod account;
 mod allowance;
 pub(crate) mod ask;
 pub(crate) mod assignment;

@@ -10,6 +10,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{CustomEvent, CustomEventInit, Element};
 
 use crate::browser::dom;
+use crate::course::account::Account;
 use crate::course::progress_store::ProgressStore;
 
 /// The frame's attribute that lists the assigned exercises. It is empty if the whole course is assigned.
@@ -37,6 +38,13 @@ thread_local! {
 /// Whether a learning platform shows this page.
 pub(crate) fn is_present() -> bool {
     frame().is_some()
+}
+
+/// The student's account, if a learning platform shows this page.
+pub(super) fn account() -> Option<Account> {
+    let frame = frame()?;
+    let given = |name| frame.get_attribute(name).filter(|value| !value.trim().is_empty());
+    Some(Account { id: given("data-account"), name: given("data-account-name") })
 }
 
 impl Report {

@@ -261,11 +261,18 @@ fn erase_warning(state: &CourseState) -> Option<String> {
 fn storage_note(state: &CourseState) -> &'static str {
     if progress_store::is_held() {
         ""
+    } else if is_in_frame_of_another_origin() {
+        "Saved only for this embedded page. Safari erases that when it quits, so export a copy."
     } else if state.progress.has_work() {
         "Saved in this browser only, which may erase it after a week away. Export a copy."
     } else {
         "Saved in this browser only."
     }
+}
+
+fn is_in_frame_of_another_origin() -> bool {
+    dom::exists("html[data-embedded]")
+        && dom::window().is_some_and(|window| !matches!(window.frame_element(), Ok(Some(_))))
 }
 
 fn about(course: &Course) -> String {

@@ -1,9 +1,9 @@
 //! Erases, imports and exports the student's progress, and saves submissions as files.
 
 use replicarium_course::Submission;
-use replicarium_course::progress::StoredProgress;
+use replicarium_course::progress::{Progress, StoredProgress};
 use replicarium_engine::sim::Content;
-use replicarium_engine::text::quoted;
+use replicarium_engine::text::{listed, quoted};
 use replicarium_scenario::Decoded;
 use replicarium_stage::export::show_to_copy;
 
@@ -11,7 +11,7 @@ use super::state::CourseState;
 use crate::act::Act;
 use crate::act::course::Delivery;
 use crate::browser::files;
-use crate::course::CourseAct;
+use crate::course::{CourseAct, platform};
 use crate::effect::Effects;
 use crate::import;
 
@@ -33,7 +33,7 @@ impl CourseState {
     }
 
     pub(super) fn export_progress(&self) {
-        files::download("replicarium-progress.toml", &Content::new(self.progress.text().as_bytes()));
+        files::download("replicarium-progress.toml", &Content::new(file_text(&self.progress).as_bytes()));
     }
 
     pub(super) fn import_progress(&mut self, read: Result<Vec<u8>, String>, out: &mut Effects) {
@@ -43,9 +43,7 @@ impl CourseState {
             Ok(text) if import::is_submission(&text) => {
                 return out.send(Act::Course(CourseAct::OpenSubmission { name: "submission.toml".to_owned(), text }));
             }
-            text => {
-                text.and_then(|text| StoredProgress::read("progress.toml", &text).map_err(|error| error.to_string()))
-            }
+            text => text.and_then(|text| self.read_own(&text)),
         };
         match progress {
             Ok(stored) => self.import(stored, out),
@@ -53,10 +51,28 @@ impl CourseState {
         }
     }
 
+    /// The progress in a file, unless a learning platform would credit this student with another student's work.
+    fn read_own(&self, text: &str) -> Result<StoredProgress, String> {
+        let stored = StoredProgress::read("progress.toml", text).map_err(|error| error.to_string())?;
+        match platform::account().and_then(|account| account.refusal(text, &stored.progress, self.name().as_deref())) {
+            Some(refusal) => Err(format!("{refusal}. If it is your own work, send the file to your teacher")),
+            None => Ok(stored),
+        }
+    }
+
     fn import(&mut self, stored: StoredProgress, out: &mut Effects) {
         let student = stored.progress.student().map(str::to_owned);
-        self.change_progress(|progress, _, _| progress.import(stored.progress));
         let mut message = "Your progress has been imported.".to_owned();
+        if platform::is_present() {
+            let unchanged = self.change_progress(|progress, _, _| progress.import_keeping_answers(stored.progress));
+            let entries = unchanged.iter().filter_map(|id| self.map.as_ref()?.entry(id));
+            let titles: Vec<String> = entries.map(|entry| format!("“{}”", entry.title)).collect();
+            if !titles.is_empty() {
+                message = format!("{message} The answers that you gave here to {} still count.", listed(&titles));
+            }
+        } else {
+            self.change_progress(|progress, _, _| progress.import(stored.progress));
+        }
         if let Some(student) = student.filter(|student| !self.learner().has_id(student)) {
             message = format!(
                 "{message} It belongs to the student ID {}, so it counts only under that ID.",
@@ -89,7 +105,7 @@ impl CourseState {
     /// Saves the student's tries that count, which `grade` takes as one submission.
     pub(super) fn deliver_all(&self, delivery: Delivery, out: &mut Effects) {
         let name = with_student("replicarium-answers", self.name().as_deref());
-        deliver(delivery, &name, &self.progress.handed_in(&self.learner(), None).text());
+        deliver(delivery, &name, &file_text(&self.progress.handed_in(&self.learner(), None)));
         if delivery == Delivery::Download {
             out.info(format!("Give {name} to your teacher."));
         }
@@ -112,7 +128,7 @@ impl CourseState {
             Some((best, text))
         }) else {
             // Only `grade` has the earlier revision from which such an answer's variant follows.
-            let text = self.progress.handed_in(&self.learner(), Some(&exercise.id)).text();
+            let text = file_text(&self.progress.handed_in(&self.learner(), Some(&exercise.id)));
             return deliver(delivery, &with_student(&exercise.id, self.name().as_deref()), &text);
         };
         deliver(delivery, &file_name(&submission), &text);
@@ -122,6 +138,13 @@ impl CourseState {
         {
             out.info(format!("The submission holds your earlier try that counts, with {score}."));
         }
+    }
+}
+
+fn file_text(progress: &Progress) -> String {
+    match platform::account() {
+        Some(account) => account.mark(progress.text()),
+        None => progress.text(),
     }
 }
 
