@@ -7,27 +7,30 @@
   const STATE_LIMIT = 60_000;
   /** How long a `setState` may trail the request that overtook it, in milliseconds. */
   const OVERTAKEN_MS = 250;
+  /** How long a request waits for the page to work out a grade, in milliseconds. */
+  const PATIENCE_MS = 20_000;
   let state = "";
   let record = null;
   let page = null;
+  let tabs = null;
   /** Counts how often the assignment was begun: what belongs to an earlier time means nothing any more. */
   let beginnings = 0;
-  /** Settles when the record has the mark of the last state that the platform gave. */
+  /** Settles when the record has read the last state that the platform gave. */
   let starting;
+  /** Settles with the first report of the page that shows this record. */
+  let reported;
   /** Settles when `state` holds every change so far. */
   let saving = Promise.resolve();
-  /** Whether the platform gave a state whose mark the page has not reported yet. */
+  /** Whether the platform gave a state that the record has not read yet. */
   let isRestoring = false;
-  /** Ends the wait for a page that is being replaced. */
-  let onRestart = () => {};
 
-  const scripts = Promise.all([import("./launch.js"), import("./record.js")]);
+  const scripts = Promise.all([import("./launch.js"), import("./record.js"), import("./tabs.js")]);
 
   /** Shows the assignment from the present state on. */
   async function begin() {
     beginnings += 1;
     const [from, present] = [state, beginnings];
-    const [{ SITE, notice, show }, { Record }] = await scripts;
+    const [{ SITE, notice, show }, { Record }, { Tabs }] = await scripts;
     const next = await Record.of(SITE, { keepsAnswers: true });
     const isRead = await next.resume(from);
     if (present !== beginnings) {
@@ -35,33 +38,39 @@
     }
     notice(isRead ? "" : "Your saved progress can't be read, so you are starting over.", "resume");
     page?.remove();
+    tabs?.close();
     record = next;
+    isRestoring = false;
+    const save = () => {
+      saving = saving.then(async () => {
+        const text = await next.text(STATE_LIMIT);
+        if (present === beginnings && text !== null) {
+          state = text;
+        }
+      }).catch((error) => notice(`Your progress could not be saved (${error.message}).`, "save"));
+      return saving;
+    };
+    const share = () => save().then(() => present === beginnings && tabs.share(state));
+    tabs = new Tabs([record.anonymousId], {
+      onJoin: share,
+      onText: (text, tab) => next.resume(text, tab).then(save),
+    });
     let onReport;
-    const reported = new Promise((resolve) => { onReport = resolve; });
+    reported = new Promise((resolve) => { onReport = resolve; });
     page = show(record, {
       student: record.anonymousId,
       isAnonymous: true,
       onChange() {
-        isRestoring &&= present !== beginnings;
         onReport();
-        saving = saving.then(async () => {
-          const text = await next.text(STATE_LIMIT);
-          if (present === beginnings && text !== null) {
-            state = text;
-          }
-        }).catch((error) => notice(`Your progress could not be saved (${error.message}).`, "save"));
+        share();
       },
     });
-    // Only the page can work out the mark of a state.
-    if (from) {
-      await Promise.race([reported, new Promise((resolve) => { onRestart = resolve; })]);
-    }
   }
 
   const calls = {
     /** What the problem's Python gets: how well all is solved from 0 to 1, and each submission, to be graded again. */
     getGrade() {
-      if (isRestoring) {
+      if (isRestoring || record?.hasSummary === false) {
         // A score of 0 would replace the student's grade. Open edX shows an error of this name, and cancels the submit.
         throw Object.assign(new Error("Your saved work is still loading. Submit again in a moment."), { name: "Waitfor Exception" });
       }
@@ -84,7 +93,6 @@
   };
 
   function start() {
-    onRestart();
     starting = begin().catch((error) => { document.getElementById("notice").textContent = `This assignment can't start. ${error.message}`; });
   }
 
@@ -95,6 +103,9 @@
     for (let awaited; awaited !== starting;) {
       awaited = starting;
       await awaited;
+    }
+    if (record?.hasSummary === false) {
+      await Promise.race([reported, new Promise((resolve) => setTimeout(resolve, PATIENCE_MS))]);
     }
     await saving;
   }

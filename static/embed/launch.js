@@ -1,6 +1,6 @@
 // What the pages have in common that platforms open: they show the assignment, and say what goes wrong.
 
-import { SEPARATOR } from "./record.js";
+import { joined } from "./record.js";
 import { embed } from "./replicarium.js";
 
 /** Where the page itself is. It names the file, because Moodle answers 404 for a folder. */
@@ -9,6 +9,8 @@ const feedback = new URLSearchParams(location.search).get("feedback");
 if (feedback) {
   SITE.searchParams.set("feedback", feedback);
 }
+// `site/platform-links.js` needs the parameter. Its value keeps the pages of two revisions apart in the browser's cache.
+SITE.searchParams.set("platform", document.documentElement.dataset.revision || "1");
 
 const notices = new Map();
 
@@ -24,7 +26,7 @@ export function notice(text, topic = "page") {
 }
 
 /** Shows the exercise of an assignment, or the map if there are several, and has the record follow what is done. */
-export function show(record, { student, isAnonymous = false, onChange, onResult }) {
+export function show(record, { student, name, isAnonymous = false, onChange, onResult }) {
   const [first, ...others] = record.exercises;
   /** A report that the record has not taken yet, so that the platform hears of a result before the mark that it led to. */
   let pending = null;
@@ -55,13 +57,22 @@ export function show(record, { student, isAnonymous = false, onChange, onResult 
     // The page reports just before it sends the result. Its reply to a command comes after both.
     page.result().catch(() => {}).then(() => takeReport() && onChange());
   });
-  record.onCopy = (copy) => {
+  record.onCopy = (copy, superseded) => {
+    // A report from before this copy must not be taken after it.
+    if (takeReport()) {
+      onChange();
+    }
     const { contentWindow } = page.frame;
-    contentWindow.name += SEPARATOR + copy;
-    contentWindow.dispatchEvent(new Event("storage"));
+    if (contentWindow) {
+      contentWindow.name = joined(contentWindow.name, copy, superseded);
+      contentWindow.dispatchEvent(new Event("storage"));
+    }
   };
   // `workshop/student.js` reads it. In the frame's address it could end up in shared links.
   page.frame.dataset.student = student ?? "";
   page.frame.toggleAttribute("data-anonymous", isAnonymous);
+  // With these, `crates/lab/src/course/account.rs` tells the student's own files from those of others.
+  page.frame.dataset.account = isAnonymous && !record.hasSavedId ? "" : student ?? "";
+  page.frame.dataset.accountName = name ?? "";
   return page;
 }

@@ -2,27 +2,35 @@
 // both, in `crates/course/src/progress/`. This script only carries them.
 
 import { NOTHING_DONE } from "./progress.js";
+import { gradeOf } from "./record-1.js";
 
 /** With what a saved text begins. `r1:` had the scores beside the progress. */
 const MARK = "r2:";
 const READABLE = /^r[12]:/;
 /** Joins copies of the progress, which the page then merges. */
-export const SEPARATOR = "\n\f";
+const SEPARATOR = "\n\f";
 const NO_MARK = { score: 0, isComplete: false, hasPassed: false };
 /** A platform stores the score with four decimals. */
 const ROUNDING = 0.000_1;
 
-/** The short names of all exercises of the site, in the order of its map. */
+/** The short names of all exercises of the site, in the order of its map, and their weighted points if it has any. */
 async function listed(site) {
   const answer = await fetch(new URL("exercises/course.toml", site));
   if (!answer.ok) {
     throw new Error("The list of exercises could not be loaded.");
   }
-  const ids = Array.from((await answer.text()).matchAll(/^id = "([a-z0-9-]+)"$/gm), ([, id]) => id);
+  const map = await answer.text();
+  const ids = Array.from(map.matchAll(/^id = "([a-z0-9-]+)"$/gm), ([, id]) => id);
   if (!ids.length) {
     throw new Error("The course has no exercises.");
   }
-  return ids;
+  return { ids, points: Array.from(map.matchAll(/^computed_points = (\d+)$/gm), ([, points]) => Number(points)) };
+}
+
+/** The progress with one more copy, and without the earlier copy that this one supersedes. */
+export function joined(progress, copy, superseded) {
+  const others = progress.split(SEPARATOR).filter((part, index) => index === 0 || part !== superseded);
+  return [...others, copy].join(SEPARATOR);
 }
 
 const higher = (one, other) => ({
@@ -59,26 +67,37 @@ export class Record {
   #savedScore = null;
   /** A mark whose work was lost, which the student keeps. */
   #floor = NO_MARK;
+  /** The mark in the copies that the page has not reported yet. It merges them only while it shows the course. */
+  #unmerged = NO_MARK;
+  /** The last copy from each other tab, or from the platform. */
+  #copies = new Map();
+  /** The tries and submissions in the saved text, which hold until the page reports; `null` if it has none. */
+  #summary = null;
+  #weights;
   #keepsAnswers;
+  /** Whether the saved text had the anonymous ID, which therefore outlasts this page. */
+  hasSavedId = false;
   /** Stands in for the student's ID on a platform that gives none. */
   anonymousId = crypto.getRandomValues(new Uint32Array(2)).join("-");
-  /** Called with another copy of the progress, which the page must merge. */
+  /** Called with another copy of the progress, which the page must merge, and with the copy that it supersedes. */
   onCopy = () => {};
 
   /** An empty record of the exercises that the address names, as in `?exercises=one-copy,lose-an-ok`, or else of all. */
   static async of(site, options = {}) {
     const named = new URLSearchParams(location.search).get("exercises")?.split(",").filter(Boolean) ?? [];
-    return new Record(named.length ? named : await listed(site), { ...options, named });
+    const { ids, points } = named.length ? { ids: named } : await listed(site);
+    return new Record(ids, { ...options, named, points });
   }
 
-  constructor(exercises, { keepsAnswers = false, named = exercises } = {}) {
+  constructor(exercises, { keepsAnswers = false, named = exercises, points = [] } = {}) {
+    this.#weights = new Map(exercises.map((id, index) => [id, points[index] ?? 1]));
     this.exercises = exercises;
     this.named = named;
     this.#keepsAnswers = keepsAnswers;
   }
 
-  /** Adds what a saved text holds to what is there; tells whether the text could be read. */
-  async resume(text) {
+  /** Adds what a saved text holds to what is there; tells whether the text could be read. Another tab names itself as `source`. */
+  async resume(text, source = "platform") {
     if (!text) {
       return true;
     }
@@ -86,14 +105,19 @@ export class Record {
     if (typeof saved?.progress !== "string") {
       return false;
     }
-    const { progress, best, submissions, mark = NO_MARK, floor = NO_MARK, anonymousId = this.anonymousId } = saved;
-    this.anonymousId = anonymousId;
-    this.#before = higher(this.#before, mark);
+    const { progress, best, submissions, floor = NO_MARK, anonymousId } = saved;
+    const { mark = NO_MARK, summary = null } = best ? gradeOf(saved, this.#weights) : saved;
+    const copy = best ? progress + SEPARATOR + JSON.stringify({ best, submissions }) : progress;
+    const superseded = this.#copies.get(source);
+    this.#copies.set(source, copy);
+    this.onCopy(copy, superseded);
+    this.#progress = this.#progress === NOTHING_DONE ? copy : joined(this.#progress, copy, superseded);
+    this.anonymousId = anonymousId ?? this.anonymousId;
+    this.hasSavedId ||= anonymousId !== undefined;
+    this.#unmerged = higher(this.#unmerged, mark);
     this.#floor = higher(this.#floor, floor);
     this.#savedScore = Math.max(mark.score, ...Object.values(best ?? {}));
-    const copy = best ? progress + SEPARATOR + JSON.stringify({ best, submissions }) : progress;
-    this.#progress = this.#progress === NOTHING_DONE ? copy : this.#progress + SEPARATOR + copy;
-    this.onCopy(copy);
+    this.#summary = summary;
     return true;
   }
 
@@ -114,8 +138,9 @@ export class Record {
   take(report, shorten) {
     const isNew = JSON.stringify(report) !== JSON.stringify(this.#report);
     if (report.progress === null) {
-      this.#floor = higher(this.#floor, this.#before);
+      this.#floor = higher(this.#floor, higher(this.#before, this.#unmerged));
     }
+    this.#unmerged = NO_MARK;
     this.#progress = report.progress ?? this.#progress;
     this.#report = report;
     this.#shorten = report.progress === null ? () => undefined : shorten;
@@ -127,17 +152,22 @@ export class Record {
   }
 
   get #mark() {
-    return higher(this.#report ?? this.#before, this.#floor);
+    return [this.#report ?? this.#before, this.#unmerged, this.#floor].reduce(higher);
+  }
+
+  /** Whether the tries and submissions are known. Only the page can work them out for a text of release 3faa378b. */
+  get hasSummary() {
+    return this.hasReport || this.#summary !== null || this.#progress === NOTHING_DONE;
   }
 
   /** The text of the submission that gives each exercise its mark. */
   get submissions() {
-    return this.#report?.submissions ?? [];
+    return (this.#report ?? this.#summary)?.submissions ?? [];
   }
 
   /** @returns {{ [exercise: string]: number }} The number of tries at each exercise, on all variants. */
   get tries() {
-    return Object.fromEntries(this.exercises.map((id) => [id, this.#report?.tries[id] ?? 0]));
+    return Object.fromEntries(this.exercises.map((id) => [id, (this.#report ?? this.#summary)?.tries[id] ?? 0]));
   }
 
   /** From 0 to 1. */
@@ -169,7 +199,11 @@ export class Record {
    */
   async text(limit) {
     const [progress, shorten] = [this.#progress, this.#shorten];
-    const rest = { mark: this.#mark, ...(this.#floor.score > 0 && { floor: this.#floor }), ...(this.#keepsAnswers && { anonymousId: this.anonymousId }) };
+    const rest = { mark: this.#mark, ...(this.#floor.score > 0 && { floor: this.#floor }) };
+    if (this.#keepsAnswers) {
+      rest.anonymousId = this.anonymousId;
+      rest.summary = this.hasSummary ? { tries: this.tries, submissions: this.submissions } : undefined;
+    }
     const whole = await packed({ progress, ...rest });
     if (whole.length <= limit) {
       return whole;

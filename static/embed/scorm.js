@@ -3,15 +3,20 @@
 
 import { SITE, notice, show } from "./launch.js";
 import { Record, duration } from "./record.js";
+import { Tabs } from "./tabs.js";
 
 /** How far up the frames the platform is looked for. */
 const FRAMES = 20;
 const FIRST_RETRY_MS = 1_000;
-const LONGEST_RETRY_MS = 30_000;
+/** Some platforms show a blocking alert for each failed commit, so the pauses grow quickly. */
+const RETRY_FACTOR = 4;
+const LONGEST_RETRY_MS = 120_000;
 /** How long the server may take to show that it is reachable, in milliseconds. */
 const PATIENCE_MS = 20_000;
 /** The most that a platform is offered beyond its standard. Moodle takes 64,000 characters, but a beacon only 64 KiB in all. */
 const EXTENDED_LIMIT = 50_000;
+const RESCUE = "press “Save all answers” on the course map, open the activity again, and “Import” that file there";
+const RESTORED = "Your browser restored this page from its history, so it can't save your work. Reload it, or open the activity again from your course.";
 /** What stands in for a value that no commit has confirmed yet. None of these claims any progress. */
 const BLANK = {
   "cmi.suspend_data": "",
@@ -47,6 +52,8 @@ const VERSIONS = [
     prefix: "",
     stateLimit: 64_000,
     student: "cmi.learner_id",
+    studentName: "cmi.learner_name",
+    credit: "cmi.credit",
     before: (get) => ({
       score: Number(get("cmi.score.scaled")) || 0,
       isComplete: get("cmi.completion_status") === "completed",
@@ -73,6 +80,8 @@ const VERSIONS = [
     prefix: "LMS",
     stateLimit: 4_096,
     student: "cmi.core.student_id",
+    studentName: "cmi.core.student_name",
+    credit: "cmi.core.credit",
     before: (get) => ({
       score: Number(get("cmi.core.score.raw")) / 100 || 0,
       isComplete: ["passed", "completed"].includes(get("cmi.core.lesson_status")),
@@ -91,14 +100,14 @@ const VERSIONS = [
   },
 ];
 
-/** The object by which a platform is spoken to, from this window upwards, or from the one that opened it. */
+/** The window with the object by which a platform is spoken to, from this window upwards, or from the one that opened it. */
 function find(name) {
   const upwards = (from) => {
     let window = from;
     for (let level = 0; window && level < FRAMES; level += 1) {
       try {
         if (window[name]) {
-          return window[name];
+          return window;
         }
       } catch {
         // A window of another origin shows nothing; the platform may still be above it.
@@ -121,6 +130,7 @@ function isReachable() {
 
 /** The platform that has opened this page. */
 class Platform {
+  #window;
   #api;
   #version;
   /** The values that the platform's server is known to have. */
@@ -132,8 +142,9 @@ class Platform {
   /** The texts that the platform may return without having anything new. It may have truncated them. */
   #knownTexts = [];
 
-  constructor(api, version) {
-    this.#api = api;
+  constructor(window, version) {
+    this.#window = window;
+    this.#api = window[version.api];
     this.#version = version;
   }
 
@@ -141,9 +152,9 @@ class Platform {
   static find() {
     const said = new URLSearchParams(location.search).get("scorm");
     for (const version of [...VERSIONS].sort((one, other) => (other.name === said) - (one.name === said))) {
-      const api = find(version.api);
-      if (api) {
-        return new Platform(api, version);
+      const window = find(version.api);
+      if (window) {
+        return new Platform(window, version);
       }
     }
     return null;
@@ -155,7 +166,8 @@ class Platform {
     const answer = this.#api[prefix + calls[what]](...values);
     if (what !== "get" && String(answer) !== "true") {
       const code = this.#api[`${prefix}GetLastError`]();
-      const because = this.#api[`${prefix}GetErrorString`](code) || `error ${code}`;
+      // Some platforms refuse a commit without setting an error.
+      const because = Number(code) ? this.#api[`${prefix}GetErrorString`](code) || `error ${code}` : "it refused the request";
       throw new Error(`${values.length > 1 ? `${values[0]}: ` : ""}${because}`);
     }
     return answer;
@@ -163,7 +175,21 @@ class Platform {
 
   /** @returns {string} */
   get student() {
-    return this.call("get", this.#version.student);
+    return String(this.call("get", this.#version.student) ?? "");
+  }
+
+  /** @returns {string} */
+  get studentName() {
+    return String(this.call("get", this.#version.studentName) ?? "");
+  }
+
+  get givesCredit() {
+    return this.call("get", this.#version.credit) !== "no-credit";
+  }
+
+  /** Whether its page may have come from the browser's cache, with the values of an earlier visit written into it. */
+  get isFromHistory() {
+    return this.#window.performance.getEntriesByType("navigation")[0]?.type === "back_forward";
   }
 
   /**
@@ -301,6 +327,10 @@ class Platform {
 
 async function launch() {
   const platform = Platform.find();
+  if (platform?.isFromHistory) {
+    notice(RESTORED, "restored");
+    return;
+  }
   platform?.call("begin", "");
   const began = Date.now();
   const record = await Record.of(SITE);
@@ -319,6 +349,9 @@ async function launch() {
   }
   record.startFrom(platform.before);
   platform.startFrom(record, saved);
+  if (!platform.givesCredit) {
+    notice("Your learning platform opened this activity without credit, so what you do now may not change your grade.", "credit");
+  }
 
   let isOver = false;
   let text = null;
@@ -330,8 +363,8 @@ async function launch() {
       await act();
       notice("", "platform");
     } catch (error) {
-      const advice = "Keep this page open while it retries. If this message stays, save your submission and send it to your teacher.";
-      notice(`The learning platform has not saved your latest work (${error.message}). ${advice}`, "platform");
+      const advice = `This page keeps trying. If this message stays or you were logged out, ${RESCUE}.`;
+      notice(isOver ? "" : `The learning platform has not saved your latest work (${error.message}). ${advice}`, "platform");
     }
   };
   const commit = () => attempt(() => platform.report(record, Date.now() - began, text));
@@ -352,7 +385,7 @@ async function launch() {
       await commit();
       if (platform.isInDoubt) {
         retry = setTimeout(() => {
-          wait = Math.min(2 * wait, LONGEST_RETRY_MS);
+          wait = Math.min(RETRY_FACTOR * wait, LONGEST_RETRY_MS);
           reportAgain();
         }, wait);
       } else {
@@ -381,16 +414,67 @@ async function launch() {
       text = latest ?? text;
       report();
     });
+    return saving;
+  };
+  const { student } = platform;
+  const share = async () => {
+    // Without an ID, the other tab may be another student's, and learns only that this one is open.
+    const shared = student ? await record.text(Infinity) : "";
+    if (!isOver) {
+      tabs.share(shared);
+    }
+  };
+  const tabs = new Tabs([student, ...record.named], {
+    onJoin() {
+      // The new tab has committed the values that it started from.
+      share();
+      report();
+    },
+    async onText(shared, tab) {
+      if (student) {
+        await record.resume(shared, tab);
+        await save();
+      } else {
+        stop();
+        page.remove();
+        notice("This activity is already open in another tab. Close this tab, and continue there.", "tabs");
+      }
+    },
+  });
+  const stop = () => {
+    isOver = true;
+    tabs.close();
   };
   report();
-  show(record, { student: platform.student, onChange: save });
+  const page = show(record, {
+    student,
+    name: platform.studentName,
+    onChange() {
+      save();
+      if (student) {
+        share();
+      }
+    },
+  });
   addEventListener("online", reportAgain);
   document.addEventListener("visibilitychange", reportAgain);
+  let hadUnsavedWork = false;
   addEventListener("pagehide", () => {
-    if (!isOver) {
-      isOver = true;
+    // Ending the session commits too, so a tab with an older score must leave without it.
+    const mayCommit = !isOver && !tabs.isBehind;
+    hadUnsavedWork ||= platform.isInDoubt;
+    stop();
+    if (mayCommit) {
       commit();
       attempt(() => platform.call("end", ""));
+    }
+  });
+  addEventListener("pageshow", ({ persisted }) => {
+    if (persisted && hadUnsavedWork) {
+      notice(`Your browser restored this page from its history, so it can't save your work. To keep it, ${RESCUE}.`, "restored");
+    } else if (persisted) {
+      page.remove();
+      notice(RESTORED, "restored");
     }
   });
 }

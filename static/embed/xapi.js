@@ -4,6 +4,7 @@
 import { SITE, notice, show } from "./launch.js";
 import { Outbox } from "./outbox.js";
 import { Record, duration } from "./record.js";
+import { Tabs } from "./tabs.js";
 
 const VERSION = "1.0.3";
 const VERBS = "http://adlnet.gov/expapi/verbs/";
@@ -13,12 +14,16 @@ const NEEDED = ["endpoint", "auth", "actor", "activity_id"];
 const TOO_LARGE = 413;
 /** The store will never accept a request that it answered with one of these: invalid, forbidden, too large. */
 const FINAL = [400, 403, TOO_LARGE];
+/** The store has another state than the request expects, or wants to be told which one it expects. */
+const CONFLICTS = [409, 412];
+/** How often a save merges and tries again at once after a conflict. */
+const MERGES_LIMIT = 3;
 const FIRST_RETRY_MS = 1_000;
 const LONGEST_RETRY_MS = 60_000;
 
 const rounded = (share) => Math.round(share * 10_000) / 10_000;
 
-const failure = ({ status }) => Object.assign(new Error(`status ${status}`), { isFinal: FINAL.includes(status) });
+const failure = ({ status }) => Object.assign(new Error(`status ${status}`), { status, isFinal: FINAL.includes(status) });
 
 /** Some platforms still send the actor of an early version, in which everything is a list. */
 function actorOf(text) {
@@ -55,7 +60,7 @@ function parameters() {
 async function launch() {
   const { endpoint, auth, actor, registration, activity } = parameters();
   const headers = { Authorization: auth, "X-Experience-API-Version": VERSION };
-  const began = Date.now();
+  let began = Date.now();
   const record = await Record.of(SITE);
 
   async function ask(path, query, options = {}) {
@@ -66,6 +71,10 @@ async function launch() {
   const place = { activityId: activity, agent: JSON.stringify(actor), stateId: "replicarium", ...(registration && { registration }) };
   /** The state that this page read or wrote last. */
   let known = null;
+  /** The header with which a save replaces only the state that was loaded last. */
+  let precondition = {};
+  /** Whether the store has asked for such a header. */
+  let demandsPrecondition = false;
   /** Adds what the store has now to the record, so that saving loses nothing of another tab or computer. */
   async function load() {
     const answer = await ask("activities/state", place, { cache: "no-store" });
@@ -75,9 +84,34 @@ async function launch() {
         notice("Your saved progress can't be read, so you are starting over. Your earlier results are still recorded.", "resume");
       }
       known = text;
-    } else if (answer.status !== 404) {
+      // Some stores hide their ETag from pages of other origins.
+      const tag = answer.headers.get("ETag") ?? (demandsPrecondition && "*");
+      precondition = tag ? { "If-Match": tag } : {};
+    } else if (answer.status === 404) {
+      precondition = { "If-None-Match": "*" };
+    } else {
       throw failure(answer);
     }
+  }
+
+  /** Some stores don't let pages of other origins send a precondition, which the browser reports like a lost connection. */
+  let allowsPrecondition = true;
+  async function putState(text) {
+    const put = (more) => ask("activities/state", place, { method: "PUT", body: text, headers: { "Content-Type": "text/plain", ...more } });
+    if (allowsPrecondition) {
+      try {
+        return await put(precondition);
+      } catch {
+        // If the connection was lost instead, this fails too, or merges what was saved in the meantime.
+        const before = known;
+        await load();
+        if (known !== before || demandsPrecondition) {
+          throw new Error("no connection");
+        }
+        allowsPrecondition = false;
+      }
+    }
+    return put({});
   }
 
   let rejected = 0;
@@ -145,7 +179,7 @@ async function launch() {
   /** Stores the record, in shorter and shorter forms while the store finds it too large. */
   async function store() {
     for (let text = await record.text(stateLimit); text !== null; text = await record.text(stateLimit)) {
-      const answer = await ask("activities/state", place, { method: "PUT", body: text, headers: { "Content-Type": "text/plain" } });
+      const answer = await putState(text);
       if (answer.ok) {
         known = text;
         return;
@@ -158,6 +192,20 @@ async function launch() {
     throw failure({ status: TOO_LARGE });
   }
 
+  async function mergeAndStore(merges = 0) {
+    await load();
+    try {
+      await store();
+    } catch (error) {
+      if (!CONFLICTS.includes(error.status) || merges === MERGES_LIMIT) {
+        throw error;
+      }
+      demandsPrecondition = true;
+      allowsPrecondition = true;
+      await mergeAndStore(merges + 1);
+    }
+  }
+
   let saving = Promise.resolve();
   let retry;
   let wait = FIRST_RETRY_MS;
@@ -165,8 +213,7 @@ async function launch() {
     saving = saving.then(async () => {
       clearTimeout(retry);
       try {
-        await load();
-        await store();
+        await mergeAndStore();
         wait = FIRST_RETRY_MS;
         notice("", "state");
       } catch (error) {
@@ -196,10 +243,24 @@ async function launch() {
       say("completed", { result: whole() }, isLast);
     }
   }
+  const student = actor.account ? `${actor.account.homePage} ${actor.account.name}` : actor.mbox ?? actor.mbox_sha1sum ?? actor.openid;
+  const share = async () => tabs.share(await record.text(Infinity));
+  const tabs = new Tabs([endpoint, student, activity, registration], {
+    onJoin: share,
+    async onText(text, tab) {
+      await record.resume(text, tab);
+      // The tab in which the work was done has reported it.
+      if (completedWith !== undefined && record.isComplete) {
+        completedWith = record.score;
+      }
+    },
+  });
   show(record, {
-    student: actor.account ? `${actor.account.homePage} ${actor.account.name}` : actor.mbox ?? actor.mbox_sha1sum ?? actor.openid,
+    student,
+    name: actor.name,
     onChange() {
       save();
+      share();
       complete(false);
     },
     onResult({ exercise, title, score, maximum, passed, submission, tries, streak }) {
@@ -225,6 +286,13 @@ async function launch() {
   addEventListener("pagehide", () => {
     complete(true);
     say("terminated", { result: { duration: duration(Date.now() - began) } }, true);
+  });
+  addEventListener("pageshow", ({ persisted }) => {
+    if (persisted) {
+      began = Date.now();
+      say("initialized");
+      save();
+    }
   });
 }
 

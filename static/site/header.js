@@ -1,4 +1,5 @@
 // Opens the header's menus, and marks the link of the current page. A page in a frame has no header.
+import "./platform-links.js";
 {
   document.documentElement.toggleAttribute("data-embedded", parent !== self);
 

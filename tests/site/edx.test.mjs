@@ -52,6 +52,7 @@ function installProblem(address, sop, initialState) {
     render(await call("getState"));
     return answer;
   };
+  window.render = render;
   render(initialState);
 }
 
@@ -104,4 +105,34 @@ test("Open edX: a worse try keeps the best submission, and a direct call never r
   assert.deepEqual(await submit(page), best);
   assert.deepEqual(page.complaints, []);
   await page.context().close();
+});
+
+test("Open edX: a saved state gives its grade even if the simulator never loads", async () => {
+  const page = await visit(`${platform.origin}/problem`, { allowed: /ERR_FAILED|Failed to fetch/ });
+  const frame = page.frameLocator("iframe").frameLocator("iframe");
+  await within(frame)(`challenge-${CHALLENGE}`).click();
+  await handIn(frame);
+  await page.route("**/*.wasm", (route) => route.abort());
+  const first = await submit(page);
+  assert.deepEqual([first.score, first.tries[CHALLENGE], exercisesOf(first)], [0.5, 1, [CHALLENGE]]);
+  assert.deepEqual(await submit(page), first);
+  assert.deepEqual(await submit(page), first);
+  await page.context().close();
+});
+
+test("Open edX: an untouched second tab submits the work of the first", async () => {
+  const first = await visit(`${platform.origin}/problem`);
+  const frame = first.frameLocator("iframe").frameLocator("iframe");
+  await within(frame)("course").waitFor();
+  await submit(first);
+  await within(frame)("course").waitFor();
+  const state = await first.mainFrame().childFrames()[0].evaluate(() => window.getState());
+  const second = await visit(`${platform.origin}/problem`, { context: first.context() });
+  await second.evaluate((state) => window.render(state), state);
+  await within(frame)(`challenge-${CHALLENGE}`).click();
+  await handIn(frame);
+  await within(second.frameLocator("iframe").frameLocator("iframe"))(`challenge-${CHALLENGE}`).getByText("solved").waitFor();
+  const answer = await submit(second);
+  assert.deepEqual([answer.score, exercisesOf(answer)], [0.5, [CHALLENGE]]);
+  await first.context().close();
 });

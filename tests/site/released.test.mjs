@@ -72,8 +72,7 @@ async function checkFiles(released, addedFields = {}) {
   const before = await page.locator("iframe").elementHandle();
   await page.evaluate((text) => window.setState(text), text);
   await before.waitForElementState("hidden");
-  // A direct call asks the student to wait until the page has worked out the mark.
-  const restored = JSON.parse(await until(() => page.evaluate(() => window.getGrade()).catch(() => null), "the state is restored"));
+  const restored = JSON.parse(await page.evaluate(() => window.getGrade()));
   assert.ok(matches(restored, { ...grade, ...addedFields }), JSON.stringify(restored));
 
   const found = await page.evaluate(async (state) => {

@@ -1,6 +1,7 @@
 // Statements to a learning record store: valid ones, and none is lost while the store fails.
 
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { test } from "node:test";
 
 import { dist, folder, require, serve, takeLesson, until, visit, within } from "./browser.mjs";
@@ -10,12 +11,14 @@ const { default: validate } = require("@learninglocker/xapi-validation");
 
 /**
  * A store that answers with `status` while that is set, and otherwise keeps what it gets. It refuses invalid statements, and
- * every PUT for which `refuse` returns a status.
+ * every PUT for which `refuse` returns a status. Like ADL's store, it replaces a state only under `If-Match`. Other stores
+ * hide their ETag from other origins, or neither demand nor allow that header.
  */
-async function store() {
+async function store({ showsTag = true, hasPreconditions = true } = {}) {
   const kept = { statements: new Map(), state: null, status: null, auth: new Set(), refuse: () => null, refused: [] };
   const answer = async (request, response) => {
-    const headers = { "Access-Control-Allow-Origin": "*", "Access-Control-Allow-Headers": "*, Authorization", "Access-Control-Allow-Methods": "*" };
+    const allowed = `Authorization, Content-Type, X-Experience-API-Version${hasPreconditions ? ", If-Match, If-None-Match" : ""}`;
+    const headers = { "Access-Control-Allow-Origin": "*", "Access-Control-Allow-Headers": allowed, "Access-Control-Allow-Methods": "*" };
     const done = (status, text = "") => response.writeHead(status, headers).end(text);
     if (request.method === "OPTIONS") {
       return done(204);
@@ -40,10 +43,19 @@ async function store() {
       return done(204);
     }
     if (pathname === "/xapi/activities/state") {
+      const tag = kept.state === null ? null : `"${createHash("sha1").update(kept.state).digest("hex")}"`;
       if (request.method === "PUT") {
+        const { "if-match": expected, "if-none-match": unexpected } = request.headers;
+        if ((expected && (!tag || ![tag, "*"].includes(expected))) || (unexpected && tag)) {
+          return done(412);
+        }
+        if (hasPreconditions && tag && !expected) {
+          return done(409);
+        }
         kept.state = body;
         return done(204);
       }
+      Object.assign(headers, tag && { ETag: tag }, showsTag && { "Access-Control-Expose-Headers": "ETag" });
       return kept.state === null ? done(404) : done(200, kept.state);
     }
     return done(400);
@@ -185,6 +197,37 @@ test("two tabs of one student add to one state", async () => {
   await within(other)(`challenge-${CHALLENGE}`).getByText("solved").waitFor();
   await Promise.all([first, second].map((window) => window.context().close()));
 });
+
+test("a state that another computer saves between a load and a save is merged", async () => {
+  const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });
+  const { kept, site: records } = await store();
+  kept.state = savedRecord({ progress: solvedAttempt() });
+  const window = await visit(address(site, records, { exercises: `${CHALLENGE},waiting-for-some` }), { allowed: /412/ });
+  await within(window.frameLocator("iframe"))(`challenge-${CHALLENGE}`).click();
+  kept.refuse = (resource, body) => {
+    if (resource === "state" && readRecord(body).mark.score === 0.5) {
+      kept.refuse = () => null;
+      kept.state = savedRecord({ best: { "waiting-for-some": 1 }, progress: "progress = 1\n" });
+    }
+  };
+  await handIn(window.frameLocator("iframe"));
+  await until(() => readRecord(kept.state).mark?.score === 1, "the state has both marks");
+  assert.equal(await window.locator("#notice").textContent(), "");
+  await window.context().close();
+});
+
+for (const [kind, options] of Object.entries({ "hides its ETag": { showsTag: false }, "allows no If-Match": { hasPreconditions: false } })) {
+  test(`progress is saved again and again in a store that ${kind}`, async () => {
+    const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });
+    const { kept, site: records } = await store(options);
+    const window = await visit(address(site, records, { exercises: "waiting-for-some" }), { allowed: /40[49]|CORS|ERR_FAILED/ });
+    await until(() => kept.state, "the opened lesson is saved");
+    await takeLesson(window.frameLocator("iframe"));
+    await until(() => ifFinished(kept.state), "the finished lesson is saved");
+    assert.equal(await window.locator("#notice").textContent(), "");
+    await window.context().close();
+  });
+}
 
 test("an address that lacks something says what", async () => {
   const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });

@@ -70,6 +70,18 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
+/// The parameters that the frame inherits. `static/site/platform-links.js` explains `platform`.
+fn frame_query() -> String {
+    let mut parameters = Vec::new();
+    if assignment::is_assessment() {
+        parameters.push("feedback=assessment".to_owned());
+    }
+    if let Some(platform) = dom::parameter("platform") {
+        parameters.push(format!("platform={}", js_sys::encode_uri_component(&platform)));
+    }
+    if parameters.is_empty() { String::new() } else { format!("?{}", parameters.join("&")) }
+}
+
 #[component]
 pub(crate) fn WorkshopTask(props: &Props) -> Html {
     let Props { exercise, position, drafts_scope, drafts_student, standing, name, next_exercise, notices, act } = props;
@@ -88,7 +100,7 @@ pub(crate) fn WorkshopTask(props: &Props) -> Html {
         |score| format!("Your best code has {score}, and counts for the course."),
     );
     let code = standing.best_submission(None).and_then(|(best, _)| best.code());
-    let query = if assignment::is_assessment() { "?feedback=assessment" } else { "" };
+    let query = frame_query();
     html! {
         <div class="page on-lesson">
             <div class="top">

@@ -14,8 +14,7 @@ use crate::project::Project;
 use crate::system::files;
 
 /// The files of `static/` that are published as they are.
-const COPIES: [&str; 6] =
-    ["article.css", "article.js", "favicon.svg", "site/header.css", "site/header.js", "site/preview.png"];
+const COPIES: [&str; 5] = ["article.css", "article.js", "favicon.svg", "site/header.css", "site/preview.png"];
 const ARTICLES: [&str; 2] = ["article.html", "article-2.html"];
 
 /// Writes a site whose front page works. Its lab says that it is still being compiled.
@@ -26,6 +25,8 @@ pub fn begin(project: &Project) -> Result<()> {
     for name in COPIES.iter().chain(&ARTICLES) {
         files::write(&site.join(name), files::read(&sources.join(name))?)?;
     }
+    let header = files::read_text(&sources.join("site/header.js"))?;
+    files::write(&site.join("site/header.js"), inline(&sources.join("site"), &header, &mut Vec::new())?)?;
     notices::add_to_site(project)?;
     files::copy_folder(&sources.join("embed"), &site.join("embed"))?;
     files::copy_folder(&project.root().join("exercises"), &site.join("exercises"))?;
