@@ -28,6 +28,13 @@ function isWholeClusterVisible() {
   return boxes.length > 0 && boxes.every((box) => box.width > 40 && box.top >= room.top - 1 && box.bottom <= room.bottom + 1);
 }
 
+test("a challenge shows its servers and its heading in a platform's narrow frame", () => withLab({ width: 315, height: 690 }, exercise("lose-an-ok"), async (lab) => {
+  await lab.locate("[data-testid=hand-in]");
+  await until(() => lab.measure(isWholeClusterVisible), "the whole cluster is in sight");
+  const heading = await lab.measure(() => [...document.querySelectorAll(".lesson-head, .lesson-head > span")].map((part) => part.scrollWidth - part.clientWidth));
+  assert.deepEqual(heading, [0, 0]);
+}));
+
 async function answerByKeyboard(lab, selector) {
   const option = await lab.locate(`${selector} input`);
   await option.press("Space");
