@@ -10,7 +10,7 @@ use replicarium_course::{
 };
 use serde::Serialize;
 
-use crate::exercises::{Catalog, folder_of, ids_beside, read_text};
+use crate::exercises::{Catalog, folder_of, ids_beside, note_partial_checks, read_text};
 use crate::host::{Host, Outcome};
 use crate::text::{Lines, count, has_extension, json, list, quoted_path};
 
@@ -113,7 +113,10 @@ pub fn lint(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         known.extend(beside);
     }
     for (file, text) in texts.iter().filter(|_| !arguments.files.is_empty()) {
-        note_missing_revision(host, &catalog, file, text);
+        if let Ok(exercise) = Exercise::parse(file, text) {
+            note_missing_revision(host, &catalog, file, &exercise);
+            note_partial_checks(host, &exercise);
+        }
     }
     let reports = host.map(&texts, "exercises", None, |(file, text)| report(file, text, &known))?;
     host.print(&if arguments.json { json(&reports)? } else { lines(&reports) })?;
@@ -123,10 +126,12 @@ pub fn lint(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     Ok(if reports.iter().all(|one| one.complaints.is_empty()) { Outcome::Success } else { Outcome::Failure })
 }
 
-fn note_missing_revision(host: &dyn Host, catalog: &Catalog<'_>, file: &str, text: &str) {
-    let Some(exercise) = Exercise::parse(file, text).ok().filter(|exercise| exercise.revision > 1) else { return };
+fn note_missing_revision(host: &dyn Host, catalog: &Catalog<'_>, file: &str, exercise: &Exercise) {
+    if exercise.revision <= 1 {
+        return;
+    }
     let last = exercise.revision - 1;
-    let earlier = catalog.earlier_revisions(file, &exercise).unwrap_or_default();
+    let earlier = catalog.earlier_revisions(file, exercise).unwrap_or_default();
     if earlier.iter().all(|one| one.revision != last) {
         let wanted = revision_name(&exercise.id, last);
         host.note(&format!("{file} has no {wanted}.toml beside it, so answers to that revision can't be graded"));

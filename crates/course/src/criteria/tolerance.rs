@@ -40,6 +40,12 @@ enum AfterWrite {
     DuringOutage,
 }
 
+impl Tolerance {
+    pub(crate) fn has_lag(&self) -> bool {
+        matches!(self.after_write, Some(AfterWrite::WithLag(_)))
+    }
+}
+
 impl ToleratesForm {
     pub(crate) fn tolerance(&self, field: &str, until: Span, depth: Depth) -> Result<Tolerance, Problem> {
         let wrong =
