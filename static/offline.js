@@ -5,7 +5,8 @@
 // and it holds back the requests of all pages during that change. So a page asks the running worker to keep the new version.
 //
 // The main page gets all its files from its own version: a new page comes from the network, and while it runs it never gets a
-// file of another version from here. What this worker doesn't have goes to the network, as if there were no worker.
+// file of another version from here. What this worker doesn't have goes to the network, as if there were no worker, except for
+// an exercise that a newer version has added. The page then updates itself (`site/update.js`), or this worker reloads it.
 
 const PREFIX = `replicarium ${registration.scope} `;
 /** How long the network may take for the page before the one that is here is shown, in milliseconds. */
@@ -15,6 +16,11 @@ const REPLY_MS = 5_000;
 const PAGE = "./";
 /** The version of the site, and its files with their checksums. The page itself is known by the version in it. */
 const LIST = "offline.json";
+/** An exercise's file, and the fragment that opens it. */
+const EXERCISE_FILE = /^exercises\/([^/]+)\.toml$/;
+const EXERCISE_FRAGMENT = /^#\/course\/([\w-]+)/;
+/** Marks the cache of a version whose page this worker has reloaded. */
+const RELOADED = "reloaded";
 const CHECKSUM_IN_NAME = /-[0-9a-f]{12,}[._]/;
 
 /** The names of this site's caches, one for each version. */
@@ -53,15 +59,24 @@ async function store(version, files) {
   await cache.put(PAGE, page);
 }
 
-/** Which version a page is of; none if it doesn't say so. */
-function versionOf(client) {
+/**
+ * A page's answer; none if it gives none. Pages of earlier releases answer every question with their version.
+ *
+ * @param {Client} client
+ * @param {"version" | "updates"} question
+ * @returns {Promise<string | true | undefined>}
+ */
+function ask(client, question) {
   return new Promise((resolve) => {
     const { port1, port2 } = new MessageChannel();
     port1.onmessage = ({ data }) => resolve(data);
     setTimeout(resolve, REPLY_MS);
-    client.postMessage("version", [port2]);
+    client.postMessage(question, [port2]);
   });
 }
+
+/** Which version a page is of; none if it doesn't say so. */
+const versionOf = (client) => ask(client, "version");
 
 /** Forgets the other versions. A page that is still open keeps its files, but no new page opens with them. */
 async function forgetAllBut(version) {
@@ -89,7 +104,8 @@ function keep() {
 async function page(request) {
   const pages = await Promise.all((await cacheNames()).map((cacheName) => caches.match(PAGE, { cacheName })));
   const kept = pages.findLast(Boolean);
-  const newest = fetch(request);
+  // Without `no-cache`, the browser's HTTP cache may answer with the page of an earlier version, even days after an update.
+  const newest = fetch(request, { cache: "no-cache" });
   if (!kept) {
     return newest;
   }
@@ -114,7 +130,65 @@ function networkFirst(request) {
   });
 }
 
-async function file(request, clientId) {
+/**
+ * Whether the site has a file that it didn't have in a version that is stored here.
+ *
+ * @param {string} path
+ * @param {string} version
+ * @returns {Promise<boolean>}
+ */
+async function isAddedSince(path, version) {
+  const cacheName = PREFIX + version;
+  if (!(await caches.has(cacheName)) || (await caches.match(path, { cacheName }))) {
+    return false;
+  }
+  const newest = await fetched(LIST).then((answer) => answer.json()).catch(() => undefined);
+  return Boolean(newest?.files?.[path]) && newest.version !== version;
+}
+
+/**
+ * Opens an address in place of a page of an earlier release, which can't update itself. It does so once per version, and only
+ * after the new version is stored, so the old page can't come back in a loop.
+ *
+ * @param {WindowClient} client
+ * @param {string} version
+ * @param {URL} address
+ * @returns {Promise<void>}
+ */
+async function reloadEarlierRelease(client, version, address) {
+  const cache = await caches.open(PREFIX + version);
+  if ((await ask(client, "updates")) === true || (await cache.match(RELOADED))) {
+    return;
+  }
+  await keep();
+  await cache.put(RELOADED, new Response());
+  // A browser doesn't load the page again if only the fragment differs.
+  address.search += address.search ? "&updated" : "updated";
+  await client.navigate(address);
+}
+
+/**
+ * Reloads the pages that were opened at a new exercise before this worker took over, since they show a parse error.
+ *
+ * @returns {Promise<void>}
+ */
+async function reloadPagesAtNewExercises() {
+  const pages = (await clients.matchAll()).filter((client) => client.frameType === "top-level" && isMainPage(client.url));
+  await Promise.all(pages.map(async (client) => {
+    const address = new URL(client.url);
+    const id = EXERCISE_FRAGMENT.exec(address.hash)?.[1];
+    const version = id && (await versionOf(client));
+    if (version && (await isAddedSince(`exercises/${id}.toml`, version))) {
+      await reloadEarlierRelease(client, version, address);
+    }
+  }));
+}
+
+/** @param {Error} error */
+const reportNoReload = (error) => console.info(`An old page was not reloaded: ${error.message}`);
+
+async function file(event) {
+  const { request, clientId } = event;
   // A name that carries the checksum of its content means the same in every version.
   const isUnique = CHECKSUM_IN_NAME.test(request.url);
   if (isUnique) {
@@ -126,20 +200,30 @@ async function file(request, clientId) {
   }
   const version = client && (await versionOf(client));
   const kept = version && (await caches.match(request.url, { cacheName: PREFIX + version }));
-  return kept || fetch(request);
+  const path = request.url.slice(registration.scope.length);
+  const id = EXERCISE_FILE.exec(path)?.[1];
+  if (!kept && version && id && (await isAddedSince(path, version))) {
+    const address = new URL(`#/course/${id}`, client.url);
+    event.waitUntil(reloadEarlierRelease(client, version, address).catch(reportNoReload));
+    return new Response(null, { status: 404 });
+  }
+  return kept || fetch(request, { cache: "no-cache" });
 }
 
 addEventListener("install", (event) => event.waitUntil(keep().then(() => skipWaiting())));
-addEventListener("activate", (event) => event.waitUntil(clients.claim()));
+addEventListener("activate", (event) => {
+  // A navigation waits for the end of this event, so the event can't wait for it.
+  event.waitUntil(clients.claim().then(() => void reloadPagesAtNewExercises().catch(reportNoReload)));
+});
 // Without a network, or in the middle of an update, the version that is here stays. The next page asks again.
 addEventListener("message", (event) => event.waitUntil(keep().catch((error) => console.info(`No new version is stored: ${error.message}`))));
 addEventListener("fetch", (event) => {
-  const { request, clientId } = event;
+  const { request } = event;
   if (request.method !== "GET" || !request.url.startsWith(registration.scope)) {
     return;
   }
   if (request.mode !== "navigate") {
-    event.respondWith(file(request, clientId));
+    event.respondWith(file(event));
   } else {
     event.respondWith(isMainPage(request.url) ? page(request) : networkFirst(request));
   }

@@ -5,6 +5,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use replicarium_engine::sim::Span;
+use replicarium_player::view::update::{self, Retry};
 use replicarium_session::{Branches, Opening, StoredBranches};
 use yew::prelude::*;
 
@@ -144,14 +145,14 @@ impl Startup {
             return self.open_scenario(None);
         }
         if let Some(error_message) = route::unknown(&fragment) {
-            return self.open_scenario(Some(Notice::error(with_fallback_note(&error_message))));
+            return self.skip_address(&error_message);
         }
         match Opening::of_link(&fragment) {
             Ok(opening) => {
                 self.pending = Some(Pending::new("the linked run".to_owned(), opening));
                 self.source = RunSource::Link;
             }
-            Err(error) => self.open_scenario(Some(Notice::error(with_fallback_note(&error_message(&error.into()))))),
+            Err(error) => self.skip_address(&error_message(&error.into())),
         }
     }
 
@@ -159,6 +160,12 @@ impl Startup {
     fn skip_unreadable(&mut self, ctx: &Context<Self>, reason: String) {
         self.unreadable = ctx.props().kept.clone().map(|(id, bytes)| UnreadableRun { id, bytes, reason });
         self.open_default();
+    }
+
+    /// Starts with the opening scenario, because the address can't be opened.
+    fn skip_address(&mut self, error_message: &str) {
+        update::request(Retry::Nothing);
+        self.open_scenario(Some(Notice::error(format!("{error_message} Here is the opening scenario instead."))));
     }
 
     fn open_scenario(&mut self, notice: Option<Notice>) {
@@ -209,15 +216,11 @@ impl Startup {
                     RunSource::Kept(..) => self.skip_unreadable(ctx, reason(&error)),
                     RunSource::Watched => self.open_default(),
                     RunSource::Link | RunSource::Scenario(_) => {
-                        self.open_scenario(Some(Notice::error(with_fallback_note(&error_message(&error)))));
+                        self.skip_address(&error_message(&error));
                     }
                 }
                 self.slice(ctx)
             }
         }
     }
-}
-
-fn with_fallback_note(error_message: &str) -> String {
-    format!("{error_message} Here is the opening scenario instead.")
 }

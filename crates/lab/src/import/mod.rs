@@ -5,6 +5,7 @@ mod history;
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
 use replicarium_engine::sim::Content;
+use replicarium_player::view::update::{self, Retry};
 use replicarium_scenario::Decoded;
 
 use crate::act::candidate::Candidate;
@@ -102,6 +103,9 @@ fn present(candidate: Candidate, dialog: Option<&Dialog>, out: &mut Effects) {
     if matches!(dialog, Some(Dialog::ScenarioFile(_))) {
         out.error(format!("{} was not opened. You can only open one scenario at a time.", candidate.name));
     } else {
+        if candidate.read.is_err() {
+            update::request(Retry::Choice);
+        }
         out.send(Act::Open(Dialog::ScenarioFile(candidate)));
     }
 }

@@ -1,5 +1,6 @@
 //! Opens the run of a link in the address.
 
+use replicarium_player::view::update::{self, Retry};
 use replicarium_session::{Opening, Session};
 
 use crate::act::{Act, BranchAct};
@@ -12,6 +13,7 @@ pub(crate) fn follow(fragment: &str, current: &Session, out: &mut Effects) -> bo
         return true;
     }
     if let Some(error_message) = route::unknown(fragment) {
+        update::request(Retry::Link);
         out.error(error_message);
         return true;
     }
@@ -25,7 +27,10 @@ pub(crate) fn follow(fragment: &str, current: &Session, out: &mut Effects) -> bo
             });
             out.push(Effect::SetTrigger(Trigger::Link));
         }
-        Err(error) => out.error(format!("This link can't be opened: {error}.")),
+        Err(error) => {
+            update::request(Retry::Link);
+            out.error(format!("This link can't be opened: {error}."));
+        }
     }
     true
 }

@@ -8,6 +8,7 @@ mod view_settings;
 use std::rc::Rc;
 
 use replicarium_engine::sim::Content;
+use replicarium_player::view::update::{self, Retry};
 use replicarium_session::{Branches, StoredBranches};
 
 pub(crate) use self::view_settings::ViewSettings;
@@ -176,6 +177,9 @@ pub(crate) fn keep_unreadable(run: UnreadableRun, out: &mut Effects) {
 }
 
 fn offer_unreadable(UnreadableRun { id, bytes, reason }: UnreadableRun, is_kept: bool, out: &mut Effects) {
+    if is_kept {
+        update::request(Retry::Choice);
+    }
     let place = if is_kept { "Open… lists it under “Your runs”." } else { "This browser can't store it." };
     let text = format!("A saved run can't be opened: {reason}. {place}");
     out.offer(Toast::error(text), "Download it", move || download(&id, &bytes));

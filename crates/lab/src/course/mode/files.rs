@@ -3,6 +3,7 @@
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
 use replicarium_course::{Course, CourseSubmission};
+use replicarium_player::view::update::{self, Retry};
 
 use crate::act::Act;
 use crate::browser::files;
@@ -52,5 +53,8 @@ pub(super) fn source(folder: String, read: Result<Vec<(String, String)>, String>
         Course::gather(&folder, &texts).map_err(|error| error.to_string())?;
         Ok(Source::Files(folder, texts))
     });
+    if source.is_err() {
+        update::request(Retry::Choice);
+    }
     source.map_err(|error| out.error(format!("This course can't be opened: {error}."))).ok()
 }

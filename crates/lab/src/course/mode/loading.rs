@@ -1,6 +1,7 @@
 //! Fetches the map and an exercise's text, and selects its revision and its variant.
 
 use replicarium_course::{Exercise, revision_name};
+use replicarium_player::view::update::{self, Retry};
 use replicarium_session::Session;
 
 use super::MAP_HEADING;
@@ -42,6 +43,7 @@ impl CourseState {
                 self.report_to_platform();
             }
             Err(failure) => {
+                self.request_update();
                 self.error = Some(failure.map_message(|error| format!("The course can't be opened: {error}.")));
             }
         }
@@ -114,7 +116,15 @@ impl CourseState {
                 embedding::emit("replicarium-failed", &failure.message);
                 self.error = Some(failure);
                 self.close_exercise(session, out);
+                self.request_update();
             }
+        }
+    }
+
+    /// Asks for a newer version of the page, unless a reload would lose progress that couldn't be stored.
+    fn request_update(&self) {
+        if !self.progress_store.has_failed() && !self.progress_store.is_blocked() {
+            update::request(Retry::Nothing);
         }
     }
 

@@ -18,6 +18,7 @@ mod view;
 mod workshop;
 
 use replicarium_course::Submission;
+use replicarium_player::view::update::{self, Retry};
 use replicarium_session::Session;
 
 use self::begin::InitialState;
@@ -217,7 +218,10 @@ impl CourseMode {
     fn open_submission(&mut self, file: &str, text: &str, session: &Session, out: &mut Effects) {
         let submission = match Submission::read(file, text) {
             Ok(submission) => submission,
-            Err(error) => return out.error(format!("This submission can't be opened: {error}.")),
+            Err(error) => {
+                update::request(Retry::Choice);
+                return out.error(format!("This submission can't be opened: {error}."));
+            }
         };
         let to = address(Some(&submission.exercise));
         out.push(Effect::HideDialog);

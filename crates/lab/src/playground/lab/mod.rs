@@ -8,6 +8,7 @@ mod sync;
 mod tests;
 
 use replicarium_player::table;
+use replicarium_player::view::update::Retry;
 use yew::{Callback, NodeRef};
 
 use super::InitialRuns;
@@ -116,8 +117,13 @@ impl Lab {
             lab.runs.changed(out);
             out.info("Your run was restored after the reload.");
         }
+        let retry = Retry::take();
+        if retry == Retry::Choice {
+            out.info("The page has reloaded to get its newest version. Open your file or saved run again.");
+        }
+        let has_pending_link = retry == Retry::Link && initial.is_restored;
         let fragment = dom::fragment();
-        if course::addressed(&fragment).is_some() || fragment.starts_with(route::COMPARISON) {
+        if has_pending_link || course::addressed(&fragment).is_some() || fragment.starts_with(route::COMPARISON) {
             out.later(Act::HashChanged);
         } else if fragment.is_empty() && course::source::asked().is_some() {
             out.later(Act::Course(CourseAct::Map));
