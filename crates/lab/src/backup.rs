@@ -1,8 +1,9 @@
 //! Carries out the front page's *Back up* and *Restore* in the lab.
 
 use replicarium_engine::world::CommandError;
-use replicarium_player::table::backup::{BackupDecision, BackupTask, decide, opening, snapshot};
 use replicarium_session::Session;
+use replicarium_table::backup::{opening, snapshot};
+use replicarium_table::backup_task::{BackupDecision, BackupTask, decide};
 
 use crate::act::{Act, Dialog};
 use crate::effect::{Effect, Effects};

@@ -3,7 +3,7 @@
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::timers::callback::Timeout;
 pub(crate) use replicarium_course::glossary::{entries, meaning};
-use replicarium_player::view::verbatim::verbatim;
+use replicarium_table::view::verbatim::verbatim;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use replicarium_player::table;
 use replicarium_player::view::share::Page;
 use replicarium_scenario::Scenario;
 use wasm_bindgen::JsCast;
@@ -12,9 +11,8 @@ use yew::prelude::*;
 use crate::act::compare::Move;
 use crate::act::{Act, BranchAct, Dialog, ImportAct, RestartAct, SavedRunsAct};
 use crate::browser::dismiss::Dismiss;
-use crate::browser::dom;
-use crate::browser::files;
 use crate::browser::theme::Theme;
+use crate::browser::{dom, files};
 use crate::names;
 use crate::time::transport::icon;
 
@@ -187,7 +185,7 @@ fn undo_redo_button(
 fn name(scenario: &Scenario) -> String {
     let title = scenario.title();
     match Scenario::by_slug(scenario.slug()) {
-        _ if scenario.is_built_in() || table::is_free_play(scenario) => title.to_owned(),
+        _ if scenario.is_built_in() || replicarium_table::is_free_play(scenario) => title.to_owned(),
         Some(known) if known.source == scenario.source => format!("{title} (modified)"),
         None if crate::design::is_new_cluster(scenario) => title.to_owned(),
         Some(_) | None => format!("{title} ({})", scenario.file_name()),

@@ -1,7 +1,7 @@
 //! Renders Markdown as elements. Raw HTML is never parsed. It is dropped, and so are images.
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
-use replicarium_player::view::verbatim::verbatim;
+use replicarium_table::view::verbatim::verbatim;
 use yew::prelude::*;
 
 use crate::glossary::{Term, entries};

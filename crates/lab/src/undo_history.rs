@@ -1,8 +1,8 @@
 //! Lets *Undo* take back what a visitor did on the front page. A link has the commands, but no undo steps.
 
 use replicarium_engine::world::Command;
-use replicarium_player::table::is_free_play;
 use replicarium_session::{Branches, Session};
+use replicarium_table::is_free_play;
 
 /// The replay blocks the page, so a longer run gets no undo steps.
 const EVENTS_LIMIT: usize = 100_000;

@@ -121,7 +121,7 @@ fn moment(session: &Session) -> Vec<String> {
     texts(html! {
         <>
             <>{ for panes }</>
-            <CompactStory {scenario} view={view.clone()} hint={Shared::new(replicarium_player::hint::hint(session, &view, &replicarium_player::verdicts::Verdicts::of(session, &view)))} choices={Vec::new()} answered=false act={act.clone()} />
+            <CompactStory {scenario} view={view.clone()} hint={Shared::new(replicarium_player::hint::hint(session, &view, &replicarium_table::verdicts::Verdicts::of(session, &view)))} choices={Vec::new()} answered=false act={act.clone()} />
             <PartitionDialog view={view.clone()} act={act.clone()} />
             { track::draw(&timeline.track, Scale::of(start, session.now()), start, session.now()) }
             if let Some((ripple, roles)) = view.ripple().zip(session.description().roles()) {

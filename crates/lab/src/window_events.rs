@@ -5,19 +5,16 @@ use std::cell::RefCell;
 use gloo::events::{EventListener, EventListenerOptions};
 use replicarium_engine::sim::ServerId;
 use replicarium_player::view::keyboard::press_next;
-use replicarium_player::view::table::DRAGGED_COPY;
+use replicarium_table::view::DRAGGED_COPY;
 use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, Element, KeyboardEvent};
 use yew::Callback;
 
 use crate::act::{Act, BranchAct, ImportAct};
-use crate::browser::crash;
-use crate::browser::dom;
-use crate::browser::folder;
-use crate::browser::history;
-use crate::browser::shortcuts;
+use crate::browser::{crash, dom, folder, history, shortcuts};
 use crate::course::CourseAct;
-use crate::keys::{self, Focus};
+use crate::keys;
+use crate::keys::Focus;
 
 /// How long type-ahead in a drop-down list waits for the next letter, in milliseconds.
 const TYPING_MS: f64 = 1_000.0;

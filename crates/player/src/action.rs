@@ -10,8 +10,6 @@ use replicarium_session::Session;
 use replicarium_stage::scene::featured::featured;
 pub(crate) use replicarium_stage::scene::is_service;
 
-/// *Add a server* is offered until the cluster has this many.
-pub(crate) const SERVERS_LIMIT: usize = 8;
 /// *Write a file* creates files until there are this many, and then writes new versions.
 const FILES_LIMIT: usize = 3;
 const NEW_FILES: [&str; 4] = ["todo.txt", "report.txt", "diary.txt", "letter.txt"];
@@ -226,11 +224,6 @@ impl Action {
             Self::Restore => session.suggested_restore().unwrap_or(Command::Restore { backup: None, to: None }),
         }
     }
-}
-
-/// The sentence for an action that can't be carried out.
-pub(crate) fn refusal(reason: &dyn std::fmt::Display) -> String {
-    format!("That isn't possible: {reason}.")
 }
 
 fn clients_at(site: ServerId, view: &View) -> impl Iterator<Item = ClientId> {

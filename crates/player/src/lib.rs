@@ -8,7 +8,6 @@
 
 pub mod action;
 mod advice;
-mod board;
 mod demo;
 mod free_play;
 mod gallery;
@@ -16,6 +15,7 @@ pub mod history;
 pub mod moments;
 pub mod next_step;
 mod options;
+pub mod overview;
 mod pace;
 #[path = "../../../tests/support/parallel.rs"]
 #[cfg(test)]
@@ -31,16 +31,14 @@ mod searched;
 mod settings;
 mod source;
 pub mod story;
-pub mod table;
+pub mod subject;
 mod tally;
 #[cfg(test)]
 mod tests;
 mod timeline;
 pub mod topics;
 mod undo;
-pub mod verdicts;
 pub mod view;
 pub mod walkthrough;
-mod website;
 
 pub use advice::hint;

@@ -6,9 +6,9 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Scenario;
 use replicarium_session::SharedAddress;
+use replicarium_table::origin::is_before_backup;
 
 use crate::action::Button;
-use crate::board::origin::is_before_backup;
 use crate::run::Run;
 use crate::source::{Source, loaded_stories, varied};
 use replicarium_stage::scene::Topology;

@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageKind, MessageView};
+use replicarium_table::time::milliseconds;
 
 /// How long a message takes on screen, in milliseconds.
 const FLIGHT_MS: f64 = 1_300.0;
@@ -51,11 +52,6 @@ pub(crate) struct Pace {
     idle_rate: f64,
     background_rate: f64,
     highest_rate: f64,
-}
-
-#[allow(clippy::cast_precision_loss, reason = "a run lasts an hour at most")]
-pub(crate) fn milliseconds(span: Span) -> f64 {
-    span.as_micros() as f64 / 1_000.0
 }
 
 impl Pace {

@@ -15,8 +15,6 @@ use std::sync::OnceLock;
 /// A download that has failed, and can be tried again.
 pub(crate) struct NotLoaded;
 
-pub(crate) const NOT_LOADED: &str = "This part of the simulator could not be loaded. Check your connection and try again. If the site has been updated, reload the page.";
-
 pub(crate) type Download<T> = Pin<Box<dyn Future<Output = Result<T, NotLoaded>>>>;
 
 pub(crate) struct Part<T> {

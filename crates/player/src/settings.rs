@@ -2,6 +2,7 @@
 
 use replicarium_engine::replication::offered::Offered;
 use replicarium_scenario::{Override, Scenario, ScenarioError};
+use replicarium_table::opening::with_settings;
 
 /// One list of values. It has only those that go with the cluster and with the other settings.
 #[derive(Clone, Debug, PartialEq)]
@@ -30,7 +31,7 @@ pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
     };
     let set = |key: &Offered, value: &str| Override { key: format!("protocol.{}", key.name), value: value.to_owned() };
     let selector = |id, label, mut options: Vec<(String, Vec<Override>)>, chosen: String| {
-        options.retain(|(text, overrides)| *text == chosen || with(scenario, overrides).is_ok());
+        options.retain(|(text, overrides)| *text == chosen || with_settings(scenario, overrides).is_ok());
         Selector { id, label, chosen: options.iter().position(|(text, _)| *text == chosen).unwrap_or(0), options }
     };
     match keys.as_slice() {
@@ -53,17 +54,10 @@ pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
     }
 }
 
-/// The scenario with these settings in the place of earlier ones of the same names.
-pub(crate) fn with(scenario: &Scenario, settings: &[Override]) -> Result<Scenario, ScenarioError> {
-    let earlier = scenario.overrides.iter().filter(|old| settings.iter().all(|new| new.key != old.key));
-    let overrides: Vec<Override> = earlier.chain(settings).cloned().collect();
-    Scenario::parse_with(&scenario.file_name(), &scenario.source, &overrides)
-}
-
 /// The scenario's cluster without its files and its script, for a file of the visitor's own.
 pub(crate) fn emptied(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     let empty = ["try", "expect", "at", "files"].map(|key| Override { key: key.to_owned(), value: "[]".to_owned() });
-    with(&scenario.varied(None)?, &empty)
+    with_settings(&scenario.varied(None)?, &empty)
 }
 
 /// Whether a key setting was changed, so that the scenario's own story may no longer be true.

@@ -6,10 +6,10 @@ use replicarium_engine::text::quoted;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session, StoredBranches};
 use replicarium_stage::view::diagrams::{self, Diagrams};
+use replicarium_table::opening::{NOT_LOADED, refusal, with_settings};
 
-use crate::action::refusal;
 use crate::gallery::GALLERY;
-use crate::parts::{NOT_LOADED, part, with_protocols};
+use crate::parts::{part, with_protocols};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Source {
@@ -38,12 +38,6 @@ impl Source {
 /// A session in the format of saved runs.
 pub(crate) fn saved(session: &Session) -> Arc<[u8]> {
     Branches::new(session.clone(), "original").to_bytes().into()
-}
-
-/// Opens a short run at once. The error is a sentence for the visitor.
-pub(crate) fn finish(mut opening: Opening) -> Result<Session, String> {
-    let opened = opening.go_on(|| true).map_err(|error| refusal(&error))?;
-    opened.map(|opened| opened.session).ok_or_else(|| NOT_LOADED.to_owned())
 }
 
 /// The built-in scenarios, and what may name one.
@@ -77,7 +71,7 @@ pub(crate) fn loaded_stories() -> Result<Stories, String> {
 }
 
 fn website() -> Result<Source, String> {
-    let scenario = crate::settings::with(&Scenario::free_play(), &crate::website::settings());
+    let scenario = with_settings(&Scenario::free_play(), &replicarium_table::website::settings());
     scenario.map(|scenario| Source::of(Arc::new(scenario))).map_err(|error| refusal(&error))
 }
 

@@ -6,8 +6,9 @@ use replicarium_engine::world::View;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_session::Session;
 use replicarium_stage::scene::loss;
+use replicarium_stage::words::short_name;
 
-use crate::story::{live_copies, short_name};
+use crate::story::live_copies;
 
 /// A file's line in the tally beside the buttons.
 #[derive(Clone, Debug, PartialEq, Eq)]

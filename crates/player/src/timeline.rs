@@ -3,11 +3,8 @@
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
+use replicarium_table::time::{AFTER_ACTION, milliseconds};
 
-use crate::pace::milliseconds;
-
-/// The run continues for at least this long after an action.
-pub(crate) const AFTER_ACTION: Span = Span::from_millis(1_000);
 /// The end moves away as events on the way there are found. A jump follows it so many times.
 pub(crate) const JUMPS_LIMIT: usize = 100;
 

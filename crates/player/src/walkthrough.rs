@@ -5,9 +5,10 @@ use std::sync::Arc;
 use replicarium_engine::sim::Span;
 use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{Fulfilment, Session};
+use replicarium_table::caption::{Caption, Topic};
 
 use crate::run::Run;
-use crate::story::{Caption, Topic, in_plain_words};
+use crate::story::in_plain_words;
 
 /// The time to look at the picture, beyond that to read the caption.
 const VIEWING_MS: f64 = 1_500.0;

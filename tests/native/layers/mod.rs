@@ -16,7 +16,7 @@ use arrows::{Arrows, arrows};
 use source::Source;
 
 /// The layers, each of which may use only those before it.
-const LAYERS: [&str; 25] = [
+const LAYERS: [&str; 26] = [
     "consistency",
     "systems",
     "durability",
@@ -38,6 +38,7 @@ const LAYERS: [&str; 25] = [
     "cli",
     "api",
     "stage",
+    "table",
     "player",
     "lab",
     "nines",
@@ -45,7 +46,7 @@ const LAYERS: [&str; 25] = [
 ];
 
 /// The crates, and the layer that each one is, unless it has several.
-const CRATES: [(&str, Option<&str>); 16] = [
+const CRATES: [(&str, Option<&str>); 17] = [
     ("consistency", Some("consistency")),
     ("systems", Some("systems")),
     ("durability", Some("durability")),
@@ -59,6 +60,7 @@ const CRATES: [(&str, Option<&str>); 16] = [
     ("cli", Some("cli")),
     ("api", Some("api")),
     ("stage", Some("stage")),
+    ("table", Some("table")),
     ("player", Some("player")),
     ("lab", Some("lab")),
     ("nines", Some("nines")),

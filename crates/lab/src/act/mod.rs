@@ -20,11 +20,11 @@ pub(crate) mod spacetime;
 use replicarium_consistency::formats::HistoryFile;
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::{Command, ServerStatus, View};
-use replicarium_player::table::backup::{BackupQuestion, BackupTask};
 use replicarium_player::view::search::Searched;
 use replicarium_player::view::share;
-use replicarium_player::view::table::Offered;
 use replicarium_session::Session;
+use replicarium_table::backup_task::{BackupQuestion, BackupTask};
+use replicarium_table::view::overview::Offered;
 
 pub(crate) use self::analysis::AnalysisAct;
 use self::arrange::Move;

@@ -1,11 +1,13 @@
 //! What is shown of one of the two runs.
 
 use replicarium_engine::sim::Time;
-use replicarium_player::table::{self, Overview};
-use replicarium_player::view::table::move_messages;
+use replicarium_player::overview::Narrated as _;
+use replicarium_player::subject::needs_stage;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Comparison, Side, Situation};
 use replicarium_stage::scene::Detail;
+use replicarium_table::Overview;
+use replicarium_table::view::overview::move_messages;
 use yew::NodeRef;
 
 use crate::design;
@@ -68,5 +70,5 @@ impl RunView {
 fn suits_table(session: &Session) -> bool {
     let view = session.view();
     let has_story = design::story(session.scenario()).is_some();
-    view.servers.len() <= SERVERS_LIMIT && table::has_room(&view) && !(has_story && table::needs_stage(session))
+    view.servers.len() <= SERVERS_LIMIT && replicarium_table::has_room(&view) && !(has_story && needs_stage(session))
 }

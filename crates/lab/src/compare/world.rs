@@ -1,7 +1,7 @@
 //! One of the two runs: its letter, its table or stage, and its status.
 
-use replicarium_player::view::table::draw_read_only;
 use replicarium_session::analysis::{Mood, Side};
+use replicarium_table::view::overview::draw_read_only;
 use yew::prelude::*;
 
 use super::run_view::RunView;

@@ -9,7 +9,6 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::{Policy, ProtocolKind, counted};
 use replicarium_engine::sim::ZoneId;
-use replicarium_player::table;
 use replicarium_scenario::{Scenario, retrying_client, toml_string};
 use replicarium_session::Session;
 use replicarium_systems::{Configuration, System};
@@ -141,7 +140,7 @@ fn has_texts(scenario: &Scenario) -> bool {
 /// The scenario with only those texts that still apply. None for the user's own cluster, which has a caption instead.
 pub(crate) fn story(scenario: &Arc<Scenario>) -> Option<Arc<Scenario>> {
     let is_saved_demo = || !has_texts(scenario) && !scenario.presentation().steps.is_empty();
-    if is_new_cluster(scenario) || table::is_free_play(scenario) || is_saved_demo() {
+    if is_new_cluster(scenario) || replicarium_table::is_free_play(scenario) || is_saved_demo() {
         return None;
     }
     if !is_redesigned(scenario) {
@@ -183,7 +182,7 @@ pub(crate) fn has_adjustable_files(session: &Session) -> bool {
 pub(crate) fn entry_title(session: &Session) -> String {
     let title = &session.scenario().title;
     if is_own(session) {
-        format!("{title}: {}, {}", session.settings().policy.files.title(), table::summary(session))
+        format!("{title}: {}, {}", session.settings().policy.files.title(), replicarium_table::summary(session))
     } else {
         title.clone()
     }

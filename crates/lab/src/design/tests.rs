@@ -15,7 +15,7 @@ fn every_design_starts_empty_and_takes_a_write_at_once() {
         .map(|keyword| Software::from_keyword(keyword).unwrap());
     for software in protocols.into_iter().chain(Software::databases()) {
         let range = software.servers();
-        for servers in [*range.start(), range.start() + 1, table::SERVERS_LIMIT.min(*range.end())] {
+        for servers in [*range.start(), range.start() + 1, replicarium_table::SERVERS_LIMIT.min(*range.end())] {
             let design = Design { software, servers, zones: servers.min(2) };
             let scenario = Arc::new(design.scenario("").unwrap());
             assert_eq!(Software::of(&scenario), software);

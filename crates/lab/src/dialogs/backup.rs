@@ -1,7 +1,7 @@
 //! Asks before a backup is restored or replaced.
 
-use replicarium_player::table::backup::{BackupQuestion, BackupTask};
 use replicarium_player::view::backup_question::{REPLACE_TITLE, RESTORE_TITLE, replace, restore};
+use replicarium_table::backup_task::{BackupQuestion, BackupTask};
 use yew::prelude::*;
 
 use super::modal::Modal;

@@ -2,10 +2,11 @@
 
 use replicarium_engine::sim::FileId;
 use replicarium_engine::world::{ServerStatus, View};
+use replicarium_player::overview::Narrated as _;
 use replicarium_player::run::Run;
-use replicarium_player::table::Overview;
 use replicarium_player::view::share::{Host, Page, RunSnapshot};
 use replicarium_session::Session;
+use replicarium_table::Overview;
 
 use crate::act::{Dialog, Draft};
 use crate::effect::Effects;

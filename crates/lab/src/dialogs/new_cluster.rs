@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::Policy;
 use replicarium_engine::sim::ServerId;
-use replicarium_player::table;
 use replicarium_scenario::Scenario;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -139,8 +138,8 @@ impl Component for NewClusterDialog {
 /// Each zone with its servers.
 fn preview(scenario: &Scenario) -> Html {
     let zones = &scenario.settings.servers;
-    if zones.len() > table::SERVERS_LIMIT {
-        return html! { <p>{ format!("With more than {} servers, the lab counts each server's files instead of drawing them.", table::SERVERS_LIMIT) }</p> };
+    if zones.len() > replicarium_table::SERVERS_LIMIT {
+        return html! { <p>{ format!("With more than {} servers, the lab counts each server's files instead of drawing them.", replicarium_table::SERVERS_LIMIT) }</p> };
     }
     let names = scenario.names();
     let mut servers = (1..).map(|number| names.label(ServerId(number)));

@@ -5,8 +5,8 @@ use replicarium_engine::replication::{Description, Failover, Layout, Roles, Succ
 use replicarium_engine::sim::FileId;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, OperationKind, OutcomeView, ReadFrom, View};
-use replicarium_player::verdicts::Verdicts;
 use replicarium_session::Session;
+use replicarium_table::verdicts::Verdicts;
 use yew::prelude::*;
 
 use crate::act::{Act, AnalysisAct, FilePreview, PolicyAct};

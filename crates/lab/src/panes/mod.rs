@@ -13,7 +13,7 @@ pub(crate) mod sidebar;
 use replicarium_engine::check::Statement;
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
 use replicarium_engine::world::View;
-use replicarium_player::verdicts::Verdicts;
+use replicarium_table::verdicts::Verdicts;
 use yew::prelude::*;
 
 use crate::act::{Act, Tab};

@@ -2,8 +2,8 @@
 
 use replicarium_engine::world::View;
 use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict};
-use replicarium_player::verdicts::Verdicts;
 use replicarium_stage::scene::duty_word;
+use replicarium_table::verdicts::Verdicts;
 use yew::prelude::*;
 
 use crate::course::locks::Locks;

@@ -7,9 +7,9 @@ mod summary;
 use std::sync::Arc;
 
 use replicarium_engine::world::{Command, View};
-use replicarium_player::verdicts::Verdicts;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Begun, BranchError, BranchId, Branches, Opening, Session, Turn};
+use replicarium_table::verdicts::Verdicts;
 
 use self::summaries::Summaries;
 use crate::act::{Act, BranchAct};

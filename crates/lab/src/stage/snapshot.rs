@@ -3,10 +3,10 @@
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageView, Traffic, View};
 use replicarium_player::hint::{Hint, hint};
-use replicarium_player::verdicts::Verdicts;
 use replicarium_session::Session;
 use replicarium_stage::scene::focus::Focus;
 use replicarium_stage::scene::{Detail, Scene};
+use replicarium_table::verdicts::Verdicts;
 
 use super::handle::Frame;
 use crate::browser::dom;

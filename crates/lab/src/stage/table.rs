@@ -1,9 +1,11 @@
 //! The front page's table, with the lab's menu for each server.
 
 use replicarium_engine::sim::ServerId;
-use replicarium_player::table::Overview;
-use replicarium_player::table::backup::BackupTask;
-use replicarium_player::view::table::{self, BackupRequest, Handlers, Request};
+use replicarium_table::Overview;
+use replicarium_table::backup_task::BackupTask;
+use replicarium_table::grid::request::Request;
+use replicarium_table::view::overview::Handlers;
+use replicarium_table::view::{BackupRequest, overview};
 use yew::prelude::*;
 
 use super::handle::Frame;
@@ -59,7 +61,7 @@ pub(crate) fn LabTable(Props { overview, frame, root, selected, locks, act }: &P
     let open = selected.map(|server| (*submenu).clone().unwrap_or(Target::Server(server)));
     names::shown(html! {
         <>
-            <div class="table-box" data-testid="table">{ table::draw(overview, root, &handlers) }</div>
+            <div class="table-box" data-testid="table">{ overview::draw(overview, root, &handlers) }</div>
             if let Some(target) = open {
                 <Popover {target} frame={frame.clone()} zones={Vec::new()} bounds={None} {go} locks={locks.clone()} act={act.clone()} />
             }

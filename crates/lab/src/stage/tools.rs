@@ -2,17 +2,16 @@
 
 use replicarium_engine::replication::Description;
 use replicarium_engine::world::Command;
-use replicarium_player::table::backup::BackupTask;
 use replicarium_stage::layout::{Adjustments, BOXES_LIMIT};
 use replicarium_stage::scene::{Scene, Topology};
+use replicarium_table::backup_task::BackupTask;
 use yew::prelude::*;
 
 use crate::act::{Act, Dialog, Draft, PolicyAct};
 use crate::course::locks::Locks;
-use crate::labels;
-use crate::names;
 use crate::stage::arrangement::Move;
 use crate::stage::legend;
+use crate::{labels, names};
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {

@@ -2,8 +2,8 @@
 
 use replicarium_engine::world::View;
 use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
-use replicarium_player::verdicts::Verdicts;
 use replicarium_session::Session;
+use replicarium_table::verdicts::Verdicts;
 
 /// The worst condition in a branch's final state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

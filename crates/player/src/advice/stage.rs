@@ -4,12 +4,14 @@ use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::world::{Command, CopyView, ServerStatus, ServerView};
+use replicarium_table::advice::remedy;
+use replicarium_table::advice::remedy::Remedy;
+use replicarium_table::caption::Topic;
+use replicarium_table::origin::{ADDED_SERVERS_LIMIT, has_workload};
 
-use super::remedy::{self, Remedy};
-use crate::action::{Action, Button, SERVERS_LIMIT, is_service};
-use crate::board::origin::has_workload;
+use crate::action::{Action, Button, is_service};
 use crate::run::Run;
-use crate::story::{Topic, better_backup, has_siblings, live_copies};
+use crate::story::{better_backup, has_siblings, live_copies};
 use replicarium_stage::scene::Topology;
 use replicarium_stage::scene::rebuilt::Reading;
 
@@ -269,7 +271,7 @@ impl Adviser<'_> {
             None
         } else if self.running().count() > 1 {
             self.write_twice()
-        } else if self.run.view().servers.len() < SERVERS_LIMIT {
+        } else if self.run.view().servers.len() < ADDED_SERVERS_LIMIT {
             self.offer(
                 Button::Add,
                 NextPress::Act(Action::AddServer),
@@ -299,7 +301,7 @@ impl Adviser<'_> {
             |timed| matches!(&timed.command, Command::Write { file, .. } if file.rsplit('.').next() != Some("txt")),
         );
         let is_first_fault = !given[..last_fault].iter().any(|timed| timed.command.is_fault());
-        let can_add = view.servers.len() < SERVERS_LIMIT && self.run.scene().topology != Topology::Pair;
+        let can_add = view.servers.len() < ADDED_SERVERS_LIMIT && self.run.scene().topology != Topology::Pair;
         let is_short = self.running().count() < session.scenario().settings.servers.len();
         let has_written = given[last_fault..].iter().any(|timed| is_request(&timed.command));
         let write = if is_first_fault && !has_written {

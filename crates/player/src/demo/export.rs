@@ -10,12 +10,12 @@ use replicarium_scenario::{
     EXPECTATIONS_LIMIT, PLAN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, TimedCommand, toml_string,
 };
 use replicarium_session::{Opening, Session};
+use replicarium_table::origin;
 
 use super::draft::{Draft, DraftStep};
 use super::fingerprint::Fingerprints;
 use super::omission::Omission;
 use super::{authored, is_own, outcome};
-use crate::board::origin;
 
 /// The longest text of a write that is kept. The first limit with which the scenario fits applies.
 const TEXT_LIMITS_BYTES: [u64; 3] = [64 * 1024, 8 * 1024, 200];

@@ -4,8 +4,7 @@ use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, command_text};
 use replicarium_session::{STAND_IN_ABOVE_BYTES, Session};
-
-use crate::board::backup;
+use replicarium_table::backup;
 
 pub(crate) fn checksum(text: &str) -> u32 {
     Content::new(text.as_bytes()).checksum()

@@ -5,9 +5,9 @@ use std::fmt;
 use replicarium_engine::text::counted;
 use replicarium_scenario::{EXPECTATIONS_LIMIT, Scenario, StepMoment, StoryStep};
 use replicarium_session::Session;
+use replicarium_stage::words::{list, short_name};
 
 use super::{authored, is_own};
-use crate::story::{list, short_name};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Omission {

@@ -2,13 +2,13 @@
 
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::listed;
+use replicarium_stage::words::short_name;
+use replicarium_table::claim::{AttackFact, TableClaim};
+use replicarium_table::time::milliseconds;
+use replicarium_table::visitors::Summary;
 
 use super::Picture;
-use crate::board::claim::{AttackFact, Claim};
-use crate::board::visitors::Summary;
 use crate::next_step;
-use crate::pace::milliseconds;
-use crate::story::short_name;
 
 /// With more rows, their results take too long to hear. The caption still names every loss.
 const ROWS_LIMIT: usize = 3;
@@ -50,11 +50,11 @@ impl Announcer {
 
     /// That a file survives is news only `after_fault`.
     pub(super) fn observe(&mut self, picture: &Picture, after_fault: bool) {
-        let board = &picture.table.board;
+        let grid = &picture.table.grid;
         let advice = &picture.table.advice;
-        let mut sentences: Vec<String> = picture.claims.iter().map(Claim::sentence).collect();
+        let mut sentences: Vec<String> = picture.claims.iter().map(TableClaim::sentence).collect();
         let survivors =
-            board.files().filter(|row| after_fault && row.has_survived && board.files().count() <= ROWS_LIMIT);
+            grid.files().filter(|row| after_fault && row.has_survived && grid.files().count() <= ROWS_LIMIT);
         sentences.extend(survivors.map(|row| format!("{} survives.", short_name(&row.name))));
         self.shown.clone_from(&sentences);
         sentences.retain(|sentence| !self.said.contains(sentence));
@@ -72,10 +72,11 @@ impl Announcer {
             sentences.extend(self.step.iter().map(|step| format!("Step {step}.")));
         }
         // The button that stops a search is no next step.
-        let prompt = match advice.offer.as_ref().filter(|_| picture.claims != [Claim::Attack(AttackFact::Searching)]) {
-            Some(offer) => format!("{} {}", advice.text, next_step::sentence(&offer.label)),
-            None => advice.text.clone(),
-        };
+        let prompt =
+            match advice.offer.as_ref().filter(|_| picture.claims != [TableClaim::Attack(AttackFact::Searching)]) {
+                Some(offer) => format!("{} {}", advice.text, next_step::sentence(&offer.label)),
+                None => advice.text.clone(),
+            };
         if std::mem::replace(&mut self.prompt, prompt) != self.prompt && !self.prompt.is_empty() {
             sentences.push(self.prompt.clone());
         }
@@ -101,11 +102,11 @@ impl Announcer {
 
 /// A sentence for each kind of mark above the servers.
 fn marks(picture: &Picture) -> Vec<String> {
-    let board = &picture.table.board;
+    let grid = &picture.table.grid;
     let mut kinds: Vec<(&str, Vec<String>)> = Vec::new();
-    for column in &board.columns {
+    for column in &grid.columns {
         let Some(mark) = picture.table.monitor.as_ref().and_then(|monitor| monitor.mark(column.id)) else { continue };
-        let name = board.names.label(column.id);
+        let name = grid.names.label(column.id);
         match kinds.iter_mut().find(|(title, _)| *title == mark.title()) {
             Some((_, names)) => names.push(name),
             None => kinds.push((mark.title(), vec![name])),

@@ -6,19 +6,19 @@ use std::rc::Rc;
 
 use replicarium_session::Session;
 use replicarium_session::analysis::Progress;
+use replicarium_table::Table;
+use replicarium_table::advice::{Advice, Step};
+use replicarium_table::claim::{AttackFact, TableClaim};
+use replicarium_table::grid::{Grid, is_drawn, view_without_traffic};
+use replicarium_table::monitor::Monitor;
+use replicarium_table::trial::{Fix, ShownTrials};
 
 use super::FreePlay;
 use super::attack_playback::Playback;
 use super::guide::LaterSteps;
-use crate::advice::{Advice, Step};
-use crate::board::claim::{AttackFact, Claim};
-use crate::board::monitor::Monitor;
-use crate::board::trial::{Fix, ShownTrials};
-use crate::board::{Board, is_drawn, view_without_traffic};
 use crate::search::attack::{Attack, Finding, Order};
 use crate::search::replay::Aftermath;
 use crate::search::report::Report;
-use crate::table::Table;
 
 #[derive(Clone)]
 enum Phase {
@@ -88,7 +88,7 @@ impl AttackRun {
         true
     }
 
-    pub(super) fn claims(&self) -> Vec<Claim> {
+    pub(super) fn claims(&self) -> Vec<TableClaim> {
         let is_after_fix_of_loss = self.order.repeated.is_some() && self.saved_service.is_none();
         let fact = match &self.phase {
             Phase::Fixing | Phase::Searching(_) => AttackFact::Searching,
@@ -114,7 +114,7 @@ impl AttackRun {
             (AttackFact::Survived { .. }, Phase::Playing { attack, .. }) => attack.stoppage().cloned(),
             _ => None,
         };
-        [fact].into_iter().chain(stoppage.map(AttackFact::WouldStop)).map(Claim::Attack).collect()
+        [fact].into_iter().chain(stoppage.map(AttackFact::WouldStop)).map(TableClaim::Attack).collect()
     }
 
     pub(super) fn advice(&self) -> Advice {
@@ -149,10 +149,10 @@ impl AttackRun {
         if let Some(session) = self.played_session() {
             let view = view_without_traffic(session);
             let messages = view.messages.iter().filter(|message| is_drawn(message)).cloned().collect();
-            *table = Table::new(session, &view, Board::of(session, &view), table.advice.clone(), messages);
+            *table = Table::new(session, &view, Grid::of(session, &view), table.advice.clone(), messages);
             if let Some((later, earlier)) = later.zip(last.monitor.as_ref()) {
                 let verdicts = (later.update_verdicts)(&earlier.verdicts, session, &view);
-                table.monitor = (later.monitor)(session, &table.board, &verdicts).map(Monitor::without_marks);
+                table.monitor = (later.monitor)(session, &table.grid, &verdicts).map(Monitor::without_marks);
             }
             return;
         }
@@ -163,9 +163,9 @@ impl AttackRun {
             }
             Phase::Playing { attack, .. } => {
                 let Some(last) = attack.steps.last() else { return };
-                table.board.rows.clone_from(&last.rows);
+                table.grid.rows.clone_from(&last.rows);
                 if let Some(Aftermath { services, monitor }) = attack.aftermath.as_deref().cloned() {
-                    table.board.services = services;
+                    table.grid.services = services;
                     table.monitor = Some(monitor);
                 }
                 shown.current = Some(last.trial.clone());
@@ -174,7 +174,7 @@ impl AttackRun {
             }
             _ => {}
         }
-        table.board.failovers.clear();
+        table.grid.failovers.clear();
         table.results.clear();
         table.monitor = table.monitor.take().map(|monitor| monitor.without_marks().without_dots());
         table.show_trials(shown);

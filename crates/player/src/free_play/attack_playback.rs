@@ -3,10 +3,10 @@
 use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
+use replicarium_table::Table;
+use replicarium_table::time::AFTER_ACTION;
 
 use super::motion::Motion;
-use crate::table::Table;
-use crate::timeline::AFTER_ACTION;
 
 /// Each step is shown at least this long, so that its caption can be read.
 const STEP_MS: f64 = 1_500.0;

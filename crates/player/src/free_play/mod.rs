@@ -16,6 +16,16 @@ mod undo;
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
+use replicarium_table::advice::{Advice, Rescue, Situation, Step};
+use replicarium_table::caption::Caption;
+use replicarium_table::claim::writer::{claims, is_writing_twice};
+use replicarium_table::claim::{FileFact, TableClaim};
+use replicarium_table::grid::row::Status;
+use replicarium_table::grid::{Grid, is_drawn, view_without_traffic};
+use replicarium_table::opening::refusal;
+use replicarium_table::trial::Trial;
+use replicarium_table::verdicts::Verdicts;
+use replicarium_table::{Table, backup, claim, origin};
 use serde::{Deserialize, Serialize};
 
 use self::announcer::Announcer;
@@ -25,23 +35,15 @@ use self::guide::trial_run::TrialRun;
 use self::guide::{Guide, LaterSteps, Topic};
 use self::motion::Motion;
 use self::undo::UndoStep;
-use crate::action::{Action, refusal};
-use crate::advice::{Advice, Rescue, Situation, Step};
-use crate::board::caption::{claims, is_writing_twice};
-use crate::board::claim::{self, Claim, FileFact};
-use crate::board::row::Status;
-use crate::board::trial::Trial;
-use crate::board::{Board, backup, is_drawn, origin, view_without_traffic};
-use crate::story::{Caption, takeover_time};
-use crate::table::Table;
+use crate::action::Action;
+use crate::story::takeover_time;
 use crate::timeline::{JUMPS_LIMIT, Timeline};
 use crate::undo::{RedoStack, UndoStack};
-use crate::verdicts::Verdicts;
 
 /// What is on the screen. It is for drawing, and no decision may read it before [`FreePlay::catch_up`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Picture {
-    pub(crate) claims: Vec<Claim>,
+    pub(crate) claims: Vec<TableClaim>,
     pub(crate) table: Table,
     pub(crate) topic: Topic,
     /// The step that the guide's bar names.
@@ -91,7 +93,7 @@ impl FreePlay {
     }
 
     fn with(session: Session, progress: Progress, undo: UndoStack<UndoStep>) -> Self {
-        let table = Table::new(&session, &session.view(), Board::now(&session), Advice::default(), Vec::new());
+        let table = Table::new(&session, &session.view(), Grid::now(&session), Advice::default(), Vec::new());
         let topic = progress.guide.topic;
         let picture = Picture { claims: Vec::new(), table, topic, shown_topic: topic, is_at_rest: false };
         let motion = Motion::new(&session);
@@ -153,9 +155,9 @@ impl FreePlay {
     }
 
     pub(crate) fn lacks_later_steps(&self) -> bool {
-        let board = &self.picture.table.board;
-        let skips_acks = board.write_rules.as_ref().is_some_and(|rules| !rules.waits_for_acks);
-        let is_needed = self.progress.guide.needs_later_steps() || !board.services.is_empty() || skips_acks;
+        let grid = &self.picture.table.grid;
+        let skips_acks = grid.write_rules.as_ref().is_some_and(|rules| !rules.waits_for_acks);
+        let is_needed = self.progress.guide.needs_later_steps() || !grid.services.is_empty() || skips_acks;
         is_needed && self.later.is_none()
     }
 
@@ -240,7 +242,7 @@ impl FreePlay {
 
     /// Applies commands as one action to a copy of the session, and continues with that copy.
     fn apply(&mut self, mut next: Session, commands: Vec<Command>) -> Result<Option<OperationId>, String> {
-        let before = Board::now(&self.session);
+        let before = Grid::now(&self.session);
         if let Some(limit) = commands.iter().find_map(|command| before.limit(command)) {
             return Err(limit);
         }
@@ -350,7 +352,7 @@ impl FreePlay {
     fn update_picture(&mut self, is_jump: bool) -> bool {
         let session = &self.session;
         let view = view_without_traffic(session);
-        let board = Board::of(session, &view);
+        let grid = Grid::of(session, &view);
         if let Some(later) = self.later {
             self.verdicts = (later.update_verdicts)(&self.verdicts, session, &view);
         }
@@ -359,18 +361,18 @@ impl FreePlay {
             (Some(attack), _) => attack.claims(),
             (None, Some(run)) => vec![run.claim()],
             (None, None) => {
-                headline(claims(session, &view, &board, &self.verdicts), self.progress.guide.topic, session, &board)
+                headline(claims(session, &view, &grid, &self.verdicts), self.progress.guide.topic, session, &grid)
             }
         };
         let caption = claim::caption(&claims);
         // A caption that held up the stream would make the visitors' waits look longer than they are.
-        let new_caption = (caption != self.picture.caption() && !board.has_traffic()).then_some(&caption);
+        let new_caption = (caption != self.picture.caption() && !grid.has_traffic()).then_some(&caption);
         let is_following = session.given() == 0 || is_writing_twice(session, &view);
         if !self.motion.admit(new_caption, is_following) {
             return false;
         }
         let is_busy = session.world().is_restoring() || view.operations.iter().any(|one| one.ended.is_none());
-        if is_busy || (!is_jump && board != self.picture.table.board) {
+        if is_busy || (!is_jump && grid != self.picture.table.grid) {
             self.motion.prolong(session.now());
         }
         let is_at_rest = session.now() >= self.motion.horizon();
@@ -378,15 +380,15 @@ impl FreePlay {
         let messages = view.messages.iter().filter(|message| !is_at_rest && is_drawn(message)).cloned().collect();
 
         let Progress { guide, loss, rescue } = &mut self.progress;
-        let is_lost = |loss: &&Rescue| board.row(&loss.file).is_some_and(|row| row.status == Status::Lost);
+        let is_lost = |loss: &&Rescue| grid.row(&loss.file).is_some_and(|row| row.status == Status::Lost);
         let loss = loss.as_ref().filter(is_lost).filter(|_| !self.undo.is_empty());
-        let monitor = self.later.and_then(|later| (later.monitor)(session, &board, &self.verdicts));
+        let monitor = self.later.and_then(|later| (later.monitor)(session, &grid, &self.verdicts));
         let situation = Situation {
             loss,
             rescue: rescue.as_ref(),
             can_undo: !self.undo.is_empty(),
             monitor: monitor.as_ref(),
-            ..Situation::of(session, &view, &board, is_at_rest)
+            ..Situation::of(session, &view, &grid, is_at_rest)
         };
         guide.observe(&situation, self.later);
         let of_attack = self.attack.as_ref().map(AttackRun::advice);
@@ -399,13 +401,13 @@ impl FreePlay {
             advice = Advice::with_step("Can you break this cluster?", "Attack it", Step::Attack(1));
         }
         // The guide says one thing at a time, and the row shows this risk.
-        if guide.topic.number().is_some() && matches!(advice.claims[..], [Claim::File(_, FileFact::Exposed)]) {
+        if guide.topic.number().is_some() && matches!(advice.claims[..], [TableClaim::File(_, FileFact::Exposed)]) {
             advice = Advice::default();
         }
         let shown_topic = guide.shown_topic(&situation);
         self.needs_save |= guide.topic != self.picture.topic;
 
-        let mut table = Table::new(session, &view, board, advice, messages);
+        let mut table = Table::new(session, &view, grid, advice, messages);
         table.monitor = monitor;
         if let Some(run) = &self.trial_run {
             table.show_trials(run.shown());
@@ -419,9 +421,9 @@ impl FreePlay {
 }
 
 /// A file whose only copy was on the server that the last command has killed.
-fn last_loss(before: &Board, session: &Session) -> Option<Rescue> {
+fn last_loss(before: &Grid, session: &Session) -> Option<Rescue> {
     let Command::Kill { server } = session.commands().last()?.command else { return None };
-    let after = Board::now(session);
+    let after = Grid::now(session);
     // Another copy can't save a file whose latest version was already lost.
     let intact = before.files().filter(|row| !row.is_outdated());
     let hit = intact.filter(|row| row.has_copy_on(server) && row.contents().count() == 1);

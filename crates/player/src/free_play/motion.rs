@@ -4,12 +4,13 @@ use replicarium_engine::replication::Importance;
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::{Session, Subject};
+use replicarium_table::Table;
+use replicarium_table::caption::Caption;
+use replicarium_table::grid::carries_data;
+use replicarium_table::time::AFTER_ACTION;
 
-use crate::board::carries_data;
 use crate::pace::{Pace, PaceInput};
-use crate::story::Caption;
-use crate::table::Table;
-use crate::timeline::{AFTER_ACTION, Timeline, planned_end};
+use crate::timeline::{Timeline, planned_end};
 
 /// The run is checked for changes at this interval, which is shorter than a message's flight.
 const STEP: Span = Span::from_micros(250);
@@ -124,7 +125,7 @@ impl Motion {
         }
         let now = session.now();
         let highest_rate = table.rate_for_events(session).min(table.rate_for_messages());
-        if table.board.has_traffic() {
+        if table.grid.has_traffic() {
             let seen = session.events().len();
             let until = now + span_of(frame_ms * highest_rate.min(STREAM_RATE));
             session.advance(if self.is_endless { until } else { until.min(self.horizon) });

@@ -7,6 +7,7 @@ use replicarium_engine::sim::Content;
 use replicarium_engine::text::counted;
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
+use replicarium_table::origin::is_untouched;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +15,6 @@ use super::guide::sample::is_sample_text;
 use super::guide::{Guide, Topic};
 use super::undo::UndoStep;
 use super::{FreePlay, Progress};
-use crate::board::origin::is_untouched;
 use crate::source;
 use crate::undo::{RedoStack, UndoStack};
 
@@ -242,7 +242,7 @@ impl FreePlay {
                 record.own_writes = self.own_writes();
             }
             let writes = counted(record.own_writes.len() as u64, "write");
-            record.title = format!("{}; {writes}", crate::table::summary(&self.session));
+            record.title = format!("{}; {writes}", replicarium_table::summary(&self.session));
         }
         Some(record)
     }

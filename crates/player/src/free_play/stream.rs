@@ -4,11 +4,11 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::{Opening, Session};
+use replicarium_table::grid::Grid;
+use replicarium_table::opening::finish;
 
 use super::FreePlay;
 use super::guide::Guide;
-use crate::board::Board;
-use crate::source;
 
 /// A run is shortened whenever it has grown by so many events. That is far below the engine's limit, so that a reload
 /// stays quick.
@@ -17,7 +17,7 @@ pub(super) const EVENTS_BUDGET: usize = if cfg!(test) { 60_000 } else { 200_000 
 const GAP_LIMIT: Span = Span::from_millis(2_000);
 
 /// The same actions with no visitors and no long waits between them. The visitors then come as before.
-fn shortened(session: &Session, board: &Board) -> Option<Session> {
+fn shortened(session: &Session, grid: &Grid) -> Option<Session> {
     let stop = |name: &str| Command::SetTraffic { service: name.to_owned(), calls_per_second: 0 };
     let declared = session.scenario().settings.services.iter();
     let mut commands: Vec<TimedCommand> =
@@ -31,17 +31,17 @@ fn shortened(session: &Session, board: &Board) -> Option<Session> {
         commands.push(TimedCommand { at: clock, command: timed.command.clone() });
     }
     clock = clock + GAP_LIMIT;
-    let resumed = board.services.iter().map(|service| service.with_traffic(service.calls_per_second));
+    let resumed = grid.services.iter().map(|service| service.with_traffic(service.calls_per_second));
     commands.extend(resumed.map(|command| TimedCommand { at: clock, command }));
     let until = clock.since(Time::ZERO) + GAP_LIMIT;
-    source::finish(Opening::like_until(session.scenario(), session.seed(), commands, until)).ok()
+    finish(Opening::like_until(session.scenario(), session.seed(), commands, until)).ok()
 }
 
 /// Whether two tables have the same servers, services, settings and files.
-fn has_same_design(one: &Board, other: &Board) -> bool {
-    let servers = |board: &Board| board.columns.iter().map(|column| (column.id, column.state)).collect::<Vec<_>>();
-    let files = |board: &Board| {
-        let rows = board.rows.iter();
+fn has_same_design(one: &Grid, other: &Grid) -> bool {
+    let servers = |grid: &Grid| grid.columns.iter().map(|column| (column.id, column.state)).collect::<Vec<_>>();
+    let files = |grid: &Grid| {
+        let rows = grid.rows.iter();
         rows.map(|row| (row.name.clone(), row.wanted, row.cells.clone(), row.backup.clone())).collect::<Vec<_>>()
     };
     servers(one) == servers(other)
@@ -53,7 +53,7 @@ fn has_same_design(one: &Board, other: &Board) -> bool {
 impl FreePlay {
     /// Whether time passes although the cluster is at rest.
     pub(crate) fn is_streaming(&self) -> bool {
-        self.picture.table.board.has_traffic()
+        self.picture.table.grid.has_traffic()
             && self.trial_run.is_none()
             && !self.shows_attack()
             && self.session.check_room().is_ok()
@@ -68,9 +68,9 @@ impl FreePlay {
             return false;
         }
         self.events_at_last_try = events;
-        let board = Board::now(&self.session);
+        let grid = Grid::now(&self.session);
         // A race may end differently without the visitors. The long run then goes on.
-        let Some(short) = shortened(&self.session, &board).filter(|short| has_same_design(&board, &Board::now(short)))
+        let Some(short) = shortened(&self.session, &grid).filter(|short| has_same_design(&grid, &Grid::now(short)))
         else {
             return false;
         };

@@ -5,13 +5,14 @@ use std::sync::Arc;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::{Opening, Session};
+use replicarium_table::advice::Rescue;
+use replicarium_table::backup;
+use replicarium_table::opening::finish;
+use replicarium_table::origin::{is_before_backup, is_untouched};
 use serde::{Deserialize, Serialize};
 
 use super::guide::{Guide, Topic};
 use super::{FreePlay, Progress};
-use crate::advice::Rescue;
-use crate::board::backup;
-use crate::board::origin::{is_before_backup, is_untouched};
 use crate::source::{self, Source};
 use crate::undo::RedoStack;
 
@@ -54,7 +55,7 @@ impl StoredRun {
                 Opening::like_until(&scenario, following.seed(), earlier, clock)
             }
         };
-        source::finish(opening)
+        finish(opening)
     }
 }
 

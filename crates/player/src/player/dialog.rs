@@ -1,10 +1,10 @@
 //! The player's dialogs. At most one is open, and the run waits behind it.
 
 use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_table::advice::Rescue;
+use replicarium_table::backup::RestorePreview;
 
 use super::message::{Control, Message, SearchMessage};
-use crate::advice::Rescue;
-use crate::board::backup::RestorePreview;
 use crate::search::report::Report;
 use crate::searched::Searched;
 

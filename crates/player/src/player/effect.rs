@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::ServerId;
+use replicarium_table::caption::Caption;
 
 use crate::free_play::saved::Record;
-use crate::story::Caption;
 
 #[derive(Debug)]
 pub(crate) enum Effect {

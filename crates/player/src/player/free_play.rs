@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use replicarium_scenario::Scenario;
+use replicarium_table::advice::{Rescue, Step};
+use replicarium_table::origin::is_website;
 
 use super::context::Context;
 use super::dialog::{Dialog, Sheet};
@@ -11,8 +13,6 @@ use super::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessag
 use super::response::{Outcome, Response};
 use super::task::Task;
 use crate::action::Action;
-use crate::advice::{Rescue, Step};
-use crate::board::origin::is_website;
 use crate::free_play::FreePlay;
 use crate::source::{Source, loaded_stories};
 

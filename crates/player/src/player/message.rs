@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::{Content, FileId, Time};
 use replicarium_scenario::{Override, Scenario};
+use replicarium_table::advice::Step;
+use replicarium_table::grid::request::Request;
 
 use crate::action::Action;
-use crate::advice::Step;
-use crate::board::request::Request;
 use crate::free_play::saved::Saved;
 
 /// Each part has an enum of its own and matches it without a wildcard, so a forgotten handler doesn't compile.

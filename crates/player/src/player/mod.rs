@@ -21,6 +21,9 @@ pub(crate) mod task;
 mod tests;
 
 use replicarium_engine::text::listed;
+use replicarium_table::advice::Step;
+use replicarium_table::backup;
+use replicarium_table::grid::request::Request;
 
 use self::context::{Context, Playback};
 use self::dialog::{Dialog, Sheet};
@@ -33,9 +36,6 @@ use self::search::Search;
 use self::story::{MakeTable, Narration, Story};
 use self::task::{Decision, Task, Tasks};
 use crate::action::Action;
-use crate::advice::Step;
-use crate::board::backup;
-use crate::board::request::Request;
 use crate::free_play::FreePlay;
 use crate::free_play::saved::{Record, Saved};
 use crate::history::Judge;
@@ -134,7 +134,7 @@ impl Player {
     pub(crate) fn awaits_tasks(&self) -> bool {
         let is_needed = self.awaited.is_some()
             || matches!(self.dialog, Some(Dialog::Sheet(_)))
-            || self.mode.table().is_some_and(|table| !table.board.services.is_empty())
+            || self.mode.table().is_some_and(|table| !table.grid.services.is_empty())
             || self.mode.free_play().is_some_and(FreePlay::lacks_later_steps);
         is_needed && self.environment.tasks.is_none()
     }
@@ -385,7 +385,7 @@ impl Player {
             free_play.end_attack();
         }
         self.catch_up();
-        if self.mode.table().is_some_and(|table| !table.board.offers(&request)) {
+        if self.mode.table().is_some_and(|table| !table.grid.offers(&request)) {
             return Err(free_play::OUTDATED.to_owned());
         }
         match request {

@@ -1,11 +1,11 @@
 //! What the player shows.
 
 use replicarium_session::Session;
+use replicarium_table::Table;
+use replicarium_table::caption::Caption;
 
 use super::story::Story;
 use crate::free_play::FreePlay;
-use crate::story::Caption;
-use crate::table::Table;
 use crate::timeline::Timeline;
 
 #[derive(Default)]

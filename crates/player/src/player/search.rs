@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use replicarium_scenario::Override;
 use replicarium_session::{Opening, Session};
+use replicarium_table::opening::with_settings;
 
 use super::dialog::Dialog;
 use super::opener::{Opener, Purpose};
 use crate::searched::Searched;
-use crate::settings;
 use crate::source::Source;
 
 #[derive(Default)]
@@ -34,7 +34,7 @@ impl Search {
         let Some(searched) = self.searched.take() else { return Ok(None) };
         let session = searched.session();
         let scenario =
-            settings::with(session.scenario(), fixes).map_err(|error| format!("That isn't possible: {error}"))?;
+            with_settings(session.scenario(), fixes).map_err(|error| format!("That isn't possible: {error}"))?;
         let scenario = Arc::new(scenario);
         let commands = searched.commands().into_iter().filter(|timed| !timed.command.is_fault()).collect();
         let opening = Opening::like(&scenario, session.seed(), commands);

@@ -1,6 +1,7 @@
 //! Changes the mode, once the run for it is open.
 
 use replicarium_session::Session;
+use replicarium_table::origin;
 
 use super::Player;
 use super::dialog::Dialog;
@@ -8,7 +9,6 @@ use super::effect::{Effect, Report};
 use super::mode::Mode;
 use super::opener::{Opener, Purpose};
 use super::story::{Beginning, Narration};
-use crate::board::origin;
 use crate::free_play::FreePlay;
 use crate::free_play::guide::Guide;
 use crate::source::Source;

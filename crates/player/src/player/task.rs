@@ -2,11 +2,13 @@
 
 use replicarium_engine::sim::FileId;
 use replicarium_session::Session;
+use replicarium_table::backup::RestorePreview;
+use replicarium_table::backup_task;
+use replicarium_table::backup_task::{BackupDecision, BackupQuestion, BackupTask};
+use replicarium_table::trial::Trial;
 
 use super::dialog::Sheet;
-use crate::board::trial::Trial;
 use crate::free_play::guide::{LaterSteps, later, pairs};
-use crate::table::backup::{self, BackupDecision, BackupQuestion, BackupTask, RestorePreview};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Task {
@@ -43,7 +45,7 @@ fn decide(task: Task, session: &Session) -> Result<Decision, String> {
         Task::Restore(only) => BackupTask::Restore(only),
         Task::PreviewRestore(only) => BackupTask::PreviewRestore(only),
     };
-    Ok(match backup::decide(task, session)? {
+    Ok(match backup_task::decide(task, session)? {
         BackupDecision::Ask(BackupQuestion::Restore(preview)) => Decision::Show(Sheet::Restore(preview)),
         BackupDecision::Ask(BackupQuestion::Replace(files)) => Decision::Show(Sheet::Replace(files)),
         BackupDecision::BackUp(prepared) => Decision::BackUp(prepared),

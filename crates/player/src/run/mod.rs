@@ -11,16 +11,17 @@ use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
 use replicarium_stage::requests::{Comparison, EarlierRun, Strip};
 use replicarium_stage::scene::{Detail, Scene};
+use replicarium_table::caption::{Caption, Topic};
+use replicarium_table::verdicts::Verdicts;
 
 use crate::action::Action;
 use crate::history::{HistoryPanel, Judge};
 use crate::pace::Pace;
 use crate::settings;
-use crate::story::{Beat, Caption, Narrator, Topic, caption};
+use crate::story::{Beat, Narrator, caption};
 use crate::tally::{Tally, tally};
 use crate::timeline::{JUMPS_LIMIT, Timeline, planned_end};
 use crate::undo::{RedoStack, UndoStack};
-use crate::verdicts::Verdicts;
 
 /// A caption of a kind that was shown before stays for half its reading time, but at least this long.
 const REPEATED_MS: f64 = 1_500.0;

@@ -4,11 +4,13 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageKind, MessageView};
 use replicarium_stage::scene::Topology;
 use replicarium_stage::service_queue::ServiceQueue;
+use replicarium_table::caption::Topic;
+use replicarium_table::origin::has_workload;
+use replicarium_table::time::milliseconds;
 
 use super::{Run, Target};
-use crate::board::origin::has_workload;
-use crate::pace::{PaceInput, milliseconds};
-use crate::story::{QUIET, Topic};
+use crate::pace::PaceInput;
+use crate::story::QUIET;
 
 /// A run moves to a step this much faster than it is narrated, at first.
 const HURRIED_SPEED: f64 = 1.5;

@@ -12,17 +12,17 @@ use replicarium_session::analysis::write_probe::refuses_writes;
 use replicarium_session::analysis::{
     Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult, SearchSettings,
 };
+use replicarium_stage::words::short_name;
+use replicarium_table::advice::service::NOT_TRIED;
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::service::{noun, title};
+use replicarium_table::origin::ADDED_SERVERS_LIMIT;
+use replicarium_table::trial::{AttackStep, Fix, Loss, Stoppage};
 
-use super::cost;
 use super::replay::{Aftermath, Replay, commands_of};
 use super::report::Report;
-use super::verdict;
-use crate::action::SERVERS_LIMIT;
-use crate::advice::service::NOT_TRIED;
-use crate::board::Board;
-use crate::board::service::{noun, title};
-use crate::board::trial::{AttackStep, Fix, Loss, Stoppage};
-use crate::story::{in_plain_words, short_name};
+use super::{cost, verdict};
+use crate::story::in_plain_words;
 
 const SCHEDULES: u64 = 1_000;
 /// A fix is confirmed with this share of the schedules.
@@ -234,10 +234,10 @@ impl Work {
     }
 
     fn begin_search(&mut self) -> Result<(), String> {
-        let board = Board::now(&self.session);
+        let grid = Grid::now(&self.session);
         let is_intact =
             |file| self.session.world().acknowledged(file).is_some() && self.session.world().lost_write(file).is_none();
-        if !board.files().any(|row| row.exists() && is_intact(row.file)) {
+        if !grid.files().any(|row| row.exists() && is_intact(row.file)) {
             return Err("There is nothing to attack. Write a new file first.".to_owned());
         }
         let search = Search::new(&self.session, self.settings.clone());
@@ -250,9 +250,9 @@ impl Work {
         let report = Report::of(result, &view);
         let Some(found) = &result.counterexample else {
             let world = self.session.copy_of_world();
-            let board = Board::now(&self.session);
+            let grid = Grid::now(&self.session);
             let blocked =
-                board.files().find(|row| row.exists() && refuses_writes(&world, &world.ledger_row(row.file), 0));
+                grid.files().find(|row| row.exists() && refuses_writes(&world, &world.ledger_row(row.file), 0));
             let caveat = match blocked {
                 Some(row) => format!("But {} takes no writes now, so that says little.", short_name(&row.name)),
                 None => "Other failures could still lose data.".to_owned(),
@@ -283,11 +283,15 @@ impl Work {
             let mut settings = self.settings.clone();
             settings.schedules = (settings.schedules / CONFIRMING_DIVISOR).max(1);
             let fixes =
-                RemedySearch::in_running_cluster(&self.session, commands.clone(), files, settings, SERVERS_LIMIT);
+                RemedySearch::in_running_cluster(&self.session, commands.clone(), files, settings, ADDED_SERVERS_LIMIT);
             self.phase = fixes.map_or(Phase::Ended, |fixes| Phase::Fixing { fixes: Box::new(fixes), service: None });
         } else if let Some(stoppage) = steps.last().and_then(|last| last.trial.stoppage.as_ref()) {
-            let fixes =
-                RemedySearch::for_running_service(&self.session, commands.clone(), &stoppage.service, SERVERS_LIMIT);
+            let fixes = RemedySearch::for_running_service(
+                &self.session,
+                commands.clone(),
+                &stoppage.service,
+                ADDED_SERVERS_LIMIT,
+            );
             self.phase = Phase::Fixing { fixes: Box::new(fixes), service: Some(stoppage.service.clone()) };
         }
         Finding::Attack(Attack { commands, steps, losses, aftermath, failed_calls }, report)

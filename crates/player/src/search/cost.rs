@@ -11,9 +11,8 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, World};
 use replicarium_session::Session;
 use replicarium_session::analysis::write_probe::{refuses_writes, timed_write};
-
-use crate::board::Board;
-use crate::board::service::Service;
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::service::Service;
 
 /// Long enough for new servers to get their copies.
 const SETTLING: Span = Span::from_millis(2_000);
@@ -61,15 +60,15 @@ pub(super) fn of_fix(before: &Session, commands: &[Command]) -> String {
         return String::new();
     }
     after.advance(after.now() + SETTLING);
-    let (old, new) = (Board::now(before), Board::now(&after));
-    let more = |noun: &str, count: fn(&Board) -> usize| {
+    let (old, new) = (Grid::now(before), Grid::now(&after));
+    let more = |noun: &str, count: fn(&Grid) -> usize| {
         let added = count(&new).checked_sub(count(&old)).filter(|added| *added > 0)?;
         Some(format!("{added} more {}", if added == 1 { noun.to_owned() } else { plural(noun) }))
     };
     let parts = [
-        more("server", |board| board.columns.iter().filter(|column| column.is_running()).count()),
-        more("instance", |board| board.services.iter().map(Service::ready).sum()),
-        more("copy", |board| board.files().map(|row| row.contents().count()).sum()),
+        more("server", |grid| grid.columns.iter().filter(|column| column.is_running()).count()),
+        more("instance", |grid| grid.services.iter().map(Service::ready).sum()),
+        more("copy", |grid| grid.files().map(|row| row.contents().count()).sum()),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     let price = (!parts.is_empty()).then(|| format!("It costs {}.", listed(&parts)));

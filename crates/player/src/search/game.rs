@@ -10,14 +10,14 @@ use replicarium_engine::world::{BackupAction, Command};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_session::analysis::{Counterexample, Progress, RemedySearch, Search, SearchRemedy, SearchResult};
 use replicarium_session::{Opening, Session};
+use replicarium_table::is_free_play;
+use replicarium_table::opening::with_settings;
 
 use super::cost::Cost;
 use super::form::{Change, Form};
 use super::report::Report;
 use super::{rerun, verdict};
 use crate::searched::given;
-use crate::settings;
-use crate::table::is_free_play;
 
 /// The time that each of the visitor's commands gets to take effect.
 const COMMAND_TIME: Span = Span::from_millis(500);
@@ -203,7 +203,7 @@ impl Game {
         let Some(remedy) = self.fix().cloned() else { return };
         let settings = self.next_fixes.take().unwrap_or_default();
         let old = &self.session;
-        let scenario = match settings::with(old.scenario(), &settings) {
+        let scenario = match with_settings(old.scenario(), &settings) {
             Ok(scenario) => Arc::new(scenario),
             Err(error) => return self.fail(&error),
         };

@@ -10,15 +10,14 @@ use replicarium_scenario::TimedCommand;
 use replicarium_session::analysis::Counterexample;
 use replicarium_session::{Session, command_label};
 use replicarium_stage::scene::short_text;
+use replicarium_stage::words::short_name;
 use replicarium_stage::words::shortened;
-
-use crate::board::Board;
-use crate::board::monitor::Monitor;
-use crate::board::row::{CellState, Row};
-use crate::board::service::Service;
-use crate::board::trial::{AttackStep, Loss, Stoppage, Trial};
-use crate::story::short_name;
-use crate::verdicts::Verdicts;
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::row::{CellState, FileRow};
+use replicarium_table::grid::service::Service;
+use replicarium_table::monitor::Monitor;
+use replicarium_table::trial::{AttackStep, Loss, Stoppage, Trial};
+use replicarium_table::verdicts::Verdicts;
 
 /// The time after the last command in which a loss would have shown.
 const SETTLING: Span = Span::from_millis(3_000);
@@ -50,9 +49,9 @@ impl Aftermath {
         session.stop_replacing_instances();
         session.advance(session.now() + FELT);
         let view = session.view();
-        let board = Board::of(&session, &view);
-        let monitor = Monitor::of(&session, &board, &Verdicts::of(&session, &view))?;
-        Some(Self { services: board.services, monitor })
+        let grid = Grid::of(&session, &view);
+        let monitor = Monitor::of(&session, &grid, &Verdicts::of(&session, &view))?;
+        Some(Self { services: grid.services, monitor })
     }
 }
 
@@ -67,12 +66,12 @@ pub(super) struct Replay {
 
 impl Replay {
     pub(super) fn of(commands: &[TimedCommand], real: &Session) -> Self {
-        let board = Board::now(real);
+        let grid = Grid::now(real);
         let mut session = real.clone();
         let mut replay =
             Self { steps: Vec::new(), losses: Vec::new(), aftermath: None, failed_calls: 0, is_complete: true };
         let mut trial = Trial::default();
-        let mut rows = board.rows.clone();
+        let mut rows = grid.rows.clone();
         let mut writes = Vec::new();
         for (index, timed) in commands.iter().enumerate() {
             session.advance(real.now() + timed.at.since(Time::ZERO));
@@ -93,7 +92,7 @@ impl Replay {
             session.advance(real.now() + end.since(Time::ZERO));
             rows = with_copies(&rows, &session, &trial);
             replay.steps.push(AttackStep {
-                label: label(&timed.command, &board),
+                label: label(&timed.command, &grid),
                 unacknowledged_on: None,
                 rows: rows.clone(),
                 trial: trial.clone(),
@@ -113,7 +112,7 @@ impl Replay {
                 step.unacknowledged_on = Some(session.world().servers().filter(has_it).collect());
             }
         }
-        replay.judge(&board, real, &session);
+        replay.judge(&grid, real, &session);
         replay
     }
 
@@ -122,9 +121,9 @@ impl Replay {
     }
 
     /// Gives the last step its verdicts.
-    fn judge(&mut self, board: &Board, real: &Session, after: &Session) {
+    fn judge(&mut self, grid: &Grid, real: &Session, after: &Session) {
         let Some(AttackStep { trial, .. }) = self.steps.last_mut() else { return };
-        for row in board.files().filter(|row| row.exists()) {
+        for row in grid.files().filter(|row| row.exists()) {
             let copies = after.world().ledger_row(row.file).copies;
             let is_gone = copies.iter().all(|(_, health)| *health == CopyHealth::Missing);
             let is_intact = copies.iter().any(|(_, health)| *health == CopyHealth::Fresh);
@@ -156,11 +155,11 @@ fn stoppage(attacked: &Session) -> Option<Stoppage> {
 }
 
 /// The search writes texts, which say nothing about a picture.
-fn is_text(row: &Row) -> bool {
+fn is_text(row: &FileRow) -> bool {
     row.contents().all(|content| short_text(content).is_some())
 }
 
-fn loss_of(row: &Row, is_gone: bool, real: &Session, after: &Session) -> Option<Loss> {
+fn loss_of(row: &FileRow, is_gone: bool, real: &Session, after: &Session) -> Option<Loss> {
     let earlier = real.lost_writes(row.file);
     let lost = after.lost_writes(row.file).into_iter().rfind(|lost| !earlier.contains(lost))?;
     let content = after.written_by(lost.operation);
@@ -173,15 +172,15 @@ fn loss_of(row: &Row, is_gone: bool, real: &Session, after: &Session) -> Option<
 }
 
 /// The rows with the trial's copies. A killed server keeps its last ones, which the table strikes out.
-fn with_copies(rows: &[Rc<Row>], session: &Session, trial: &Trial) -> Vec<Rc<Row>> {
-    let board = Board::now(session);
-    let in_trial = |file: FileId| board.rows.iter().find(|row| row.file == file);
-    let updated = |row: &Rc<Row>| {
+fn with_copies(rows: &[Rc<FileRow>], session: &Session, trial: &Trial) -> Vec<Rc<FileRow>> {
+    let grid = Grid::now(session);
+    let in_trial = |file: FileId| grid.rows.iter().find(|row| row.file == file);
+    let updated = |row: &Rc<FileRow>| {
         let Some(changed) = in_trial(row.file) else { return Rc::clone(row) };
         // A primary that still runs must not seem to serve a text that its successor lacks.
         let is_killed = row.primary.is_some_and(|primary| trial.killed.contains(&primary));
         let primary = changed.primary.filter(|_| !is_killed).or(row.primary);
-        let mut row = Row { recent: changed.recent.clone(), primary, ..Row::clone(row) };
+        let mut row = FileRow { recent: changed.recent.clone(), primary, ..FileRow::clone(row) };
         for cell in row.cells.iter_mut().filter(|cell| !trial.killed.contains(&cell.server)) {
             let other = changed.cells.iter().find(|other| other.server == cell.server);
             let is_copy = |state: &CellState| matches!(state, CellState::Copy { .. });
@@ -217,9 +216,9 @@ const CRASHED: &str = "if stopped";
 const CUT_OFF: &str = "if cut off";
 
 /// It uses only words that the guides have taught.
-fn label(command: &Command, board: &Board) -> String {
+fn label(command: &Command, grid: &Grid) -> String {
     match &*command.plain() {
-        Command::Write { file, .. } if board.row(file).is_some_and(|row| !is_text(row)) => {
+        Command::Write { file, .. } if grid.row(file).is_some_and(|row| !is_text(row)) => {
             format!("write a new version of {}", short_name(file))
         }
         Command::Crash { server } | Command::CrashProcess { server } => format!("stop {server}, which keeps its disk"),

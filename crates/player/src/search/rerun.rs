@@ -8,11 +8,11 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_scenario::{Override, STEPS_LIMIT, Scenario, TimedCommand, exact_span, toml_string};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Counterexample, SearchGoal, SearchRemedy};
+use replicarium_table::opening::with_settings;
 
 use crate::moments::moments;
 use crate::run::Run;
 use crate::searched::RERUN;
-use crate::settings;
 
 /// The time after the last command in which a loss would have shown.
 const SETTLING: Span = Span::from_millis(3_000);
@@ -24,7 +24,7 @@ pub(crate) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchReme
     if found.goal != SearchGoal::LostWrite {
         return None;
     }
-    let mut fixed = settings::with(&found.scenario, fixes).ok()?;
+    let mut fixed = with_settings(&found.scenario, fixes).ok()?;
     fixed.plan = remedy.translate(&fixed.plan);
     let fixed = Arc::new(fixed);
     let until = fixed.until + SETTLING;

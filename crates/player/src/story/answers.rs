@@ -7,10 +7,10 @@ use replicarium_engine::sim::OperationId;
 use replicarium_engine::world::{OperationKind, OutcomeView, View};
 use replicarium_session::Session;
 use replicarium_stage::scene::short_text;
+use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::beat::Request;
 use super::words::{client_subject, short_name, with_client_names};
-use super::{Caption, Claim, Tone};
 
 /// What a read found, and the newest version that had been acknowledged when it began.
 #[derive(Clone, Copy)]
@@ -38,7 +38,7 @@ pub(super) fn read(
     let (client, file) = subject;
     let read = request.operation;
     let Versions { found, acknowledged } = versions;
-    let version = caption.claim(Claim::Found { read, version: found });
+    let version = caption.claim(StoryClaim::Found { read, version: found });
     caption.say(&match found {
         // The version would be named by the text that was written, which is not what arrived.
         Some(_) if corrupt => match received(read, view) {
@@ -53,7 +53,7 @@ pub(super) fn read(
     } else if found < acknowledged
         && let Some(version) = acknowledged
     {
-        let missed = caption.claim(Claim::Missed { read, version });
+        let missed = caption.claim(StoryClaim::Missed { read, version });
         match found {
             Some(_) => caption.sentence(Tone::Bad, "This read is stale:"),
             None => caption.say("Yet"),
@@ -86,7 +86,7 @@ pub(super) fn failure(
         caption.say(&format!("{client} can't know whether its {operation} succeeded{end}"));
     }
     if let Some(why) = why {
-        caption.claims.extend(why.claims().map(|claim| Claim::Failure(request.operation, claim.clone())));
+        caption.claims.extend(why.claims().map(|claim| StoryClaim::Failure(request.operation, claim.clone())));
         caption.then(&with_client_names(&format!(" {}.", why.in_the_past()), view));
     } else if let Some(refusal) = refusal {
         caption.say(&refusal_sentence(refusal));

@@ -4,6 +4,7 @@ use replicarium_engine::client::Refusal;
 use replicarium_engine::replication::{Describe as _, Epoch, Version};
 use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId, ZoneId};
 use replicarium_engine::world::{Event, EventKind, OperationKind};
+use replicarium_table::caption::Topic;
 
 use replicarium_stage::scene::featured::Sets;
 
@@ -147,45 +148,6 @@ pub(crate) enum Beat {
     },
     /// An event that the engine's own sentence explains well.
     Other(Event),
-}
-
-/// What a caption is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "docs/demos/figure.md describes them")]
-pub enum Topic {
-    Opening,
-    Summary,
-    Request,
-    Update,
-    Ack,
-    Answer,
-    Failure,
-    Failover,
-    Loss,
-    Repair,
-    Other,
-    Step,
-}
-
-impl Topic {
-    /// Its name in a figure's events.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Opening => "opening",
-            Self::Summary => "summary",
-            Self::Request => "request",
-            Self::Update => "update",
-            Self::Ack => "ack",
-            Self::Answer => "answer",
-            Self::Failure => "failure",
-            Self::Failover => "failover",
-            Self::Loss => "loss",
-            Self::Repair => "repair",
-            Self::Other => "other",
-            Self::Step => "step",
-        }
-    }
 }
 
 impl Beat {

@@ -4,10 +4,10 @@ use replicarium_engine::replication::{ConsensusRole, ElectionTimer, Epoch};
 use replicarium_engine::sim::{GroupId, ServerId};
 use replicarium_engine::world::{ConsensusServerView, ConsensusView, ServerStatus};
 use replicarium_session::Session;
+use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::beat::{Beat, Campaign, Trigger, Update};
 use super::words::{adjustable_name, list, short_name};
-use super::{Caption, Claim, Tone};
 
 /// Writes the caption of a beat that has its own words in such a group; returns whether it has.
 pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, group: &ConsensusView) -> bool {
@@ -31,11 +31,11 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, group
             caption.say(&format!("{server} learns of a later term, and steps down."));
         }
         Beat::Update { update: update @ Update { server, file, version }, .. } if is_logged(update) => {
-            let entry = format!("{} {}", name(file), caption.claim(Claim::Logged { server, file, version }));
+            let entry = format!("{} {}", name(file), caption.claim(StoryClaim::Logged { server, file, version }));
             caption.say(&format!("{server}, the leader, appends {entry} to its log and sends it to the followers."));
         }
         Beat::Confirmed { update: update @ Update { file, version, .. }, .. } if is_logged(update) => {
-            let version = caption.claim(Claim::OnMajority { file, version });
+            let version = caption.claim(StoryClaim::OnMajority { file, version });
             caption.say(&format!("A majority has {} {version}, so ", name(file)));
             caption.parts.push((Tone::Good, "it is committed.".to_owned()));
             caption.say(&format!("{} confirms the write.", update.server));
@@ -67,19 +67,25 @@ fn asks(caption: &mut Caption, campaign: &Campaign, session: &Session, group: &C
     }
     let sentence = match trigger {
         Trigger::Transfer(from) => {
-            format!("{}, which asks for votes in term {term}.", caption.claim(Claim::Transferred { from, to: server }))
+            format!(
+                "{}, which asks for votes in term {term}.",
+                caption.claim(StoryClaim::Transferred { from, to: server })
+            )
         }
         _ if rivals.len() > 1 => format!("{} are competing for votes in term {term}.", list(&rivals, 3, "candidates")),
         Trigger::PreVote => format!("A majority would vote for {server}, so it starts the election for term {term}."),
         Trigger::Timeout => {
-            format!("{} times out and asks {request} term {term}.", caption.claim(Claim::TimedOut { server, term }))
+            format!(
+                "{} times out and asks {request} term {term}.",
+                caption.claim(StoryClaim::TimedOut { server, term })
+            )
         }
     };
     caption.say(&sentence);
     if let Some(candidate) = candidates().find(|one| one.id == server && one.votes.len() < one.votes_needed) {
         let count = candidate.votes.len();
         let needed = candidate.votes_needed;
-        let votes = caption.claim(Claim::Votes { server, term, count, needed });
+        let votes = caption.claim(StoryClaim::Votes { server, term, count, needed });
         caption.say(&format!("{votes}."));
     }
 }
@@ -90,7 +96,7 @@ fn wins(
     group: &ConsensusView,
     session: &Session,
 ) {
-    let name = caption.claim(Claim::TookOver { server, group: id, epoch: term });
+    let name = caption.claim(StoryClaim::TookOver { server, group: id, epoch: term });
     let leaders: Vec<_> = if group.group == id { running(group, ConsensusRole::Leader).collect() } else { Vec::new() };
     let winner = leaders.iter().find(|one| one.id == server && one.term == term);
     let mut voters = winner.map(|winner| winner.votes.clone()).unwrap_or_default();
@@ -99,7 +105,7 @@ fn wins(
     let by = if voters.is_empty() {
         String::new()
     } else {
-        format!(", with votes from {}", caption.claim(Claim::VotedFor { server, term, voters }))
+        format!(", with votes from {}", caption.claim(StoryClaim::VotedFor { server, term, voters }))
     };
     let scope = adjustable_name(id, session).map(|file| format!(" of {file}")).unwrap_or_default();
     caption.sentence(Tone::Good, &format!("{name} is elected leader{scope}")).then(&format!(" for term {term}{by}."));
@@ -109,7 +115,7 @@ fn wins(
 }
 
 fn deposed(caption: &mut Caption, leader: &ConsensusServerView, group: GroupId) {
-    let server = caption.claim(Claim::ClaimsToLead { server: leader.id, group });
+    let server = caption.claim(StoryClaim::ClaimsToLead { server: leader.id, group });
     caption.sentence(Tone::Bad, &format!("{server} still believes that it leads term {}.", leader.term));
 }
 
@@ -121,11 +127,11 @@ pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView, session: 
     let newest = running(group, ConsensusRole::Leader).max_by_key(|leader| leader.term);
     match newest {
         _ if (1..needed).contains(&up) => {
-            let voters = caption.claim(Claim::NoMajority { group: group.group, running: up, needed });
+            let voters = caption.claim(StoryClaim::NoMajority { group: group.group, running: up, needed });
             caption.sentence(Tone::Bad, "There is no majority:").then(&format!(" {voters}."));
         }
         Some(leader) if group.status.leader == Some(leader.id) => {
-            let leads = caption.claim(Claim::Leads { server: leader.id, group: group.group, term: leader.term });
+            let leads = caption.claim(StoryClaim::Leads { server: leader.id, group: group.group, term: leader.term });
             let scope = adjustable_name(group.group, session).map(|file| format!(" for {file}")).unwrap_or_default();
             caption.say(&format!("{leads}{scope}."));
         }

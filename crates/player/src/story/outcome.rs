@@ -6,14 +6,15 @@ use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, MessageKind, Opera
 use replicarium_session::Session;
 use replicarium_stage::scene::focus::Focus;
 use replicarium_stage::scene::primaries;
+use replicarium_table::caption::{Caption, StoryClaim, Tone, Topic};
 
+use super::answers;
 use super::beat::{Beat, Request};
 use super::commands::is_operation;
 use super::sentences::named;
 use super::survival::losses;
 use super::words::{client_subject, list, short_name};
 use super::write_names::{WriteNames, quoted};
-use super::{Caption, Claim, Tone, Topic, answers};
 
 /// The outcome of the last command so far. `None` if it had none but the state of the copies.
 #[must_use]
@@ -67,7 +68,7 @@ fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session
     for event in events {
         match event.kind {
             EventKind::OperationDone { operation, version, .. } if operation == own.id => {
-                caption.claim(Claim::Done { operation, version });
+                caption.claim(StoryClaim::Done { operation, version });
                 caption.say(&match quoted(operation, session) {
                     _ if own.kind != OperationKind::Write => format!("The {what} was acknowledged."),
                     Some(text) => format!("The write of {text} was acknowledged."),
@@ -92,7 +93,7 @@ fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session
         }
     }
     if own.ended.is_none() {
-        caption.claim(Claim::Pending(own.id));
+        caption.claim(StoryClaim::Pending(own.id));
         caption.say(&format!("The {what} has no answer yet."));
     }
 }
@@ -108,7 +109,7 @@ fn leadership(caption: &mut Caption, events: &[Event], since: Time, group: Group
     let leaders = primaries(group, view);
     let has_elections = session.description().has_elections();
     if let Some((server, epoch, _)) = takeover.filter(|(server, ..)| leaders.contains(server)) {
-        let server = caption.claim(Claim::TookOver { server, group, epoch });
+        let server = caption.claim(StoryClaim::TookOver { server, group, epoch });
         caption.say(&if has_elections {
             format!("{server} has won the election for term {epoch}.")
         } else {
@@ -118,7 +119,7 @@ fn leadership(caption: &mut Caption, events: &[Event], since: Time, group: Group
         lost_election(caption, events, takeover.map_or(since, |(.., at)| at), group, session, &leaders);
     }
     if leaders.len() > 1 {
-        caption.claims.extend(leaders.iter().map(|server| Claim::ClaimsToLead { server: *server, group }));
+        caption.claims.extend(leaders.iter().map(|server| StoryClaim::ClaimsToLead { server: *server, group }));
         let count = if leaders.len() == 2 { "Two".to_owned() } else { leaders.len().to_string() };
         let servers = list(&leaders, 3, "servers");
         caption.sentence(Tone::Bad, &format!("{count} servers now act as the {role}:")).then(&format!(" {servers}."));
@@ -148,7 +149,7 @@ fn lost_election(
     let Some((candidate, began)) = campaign.filter(|(server, at)| *at >= since && !leaders.contains(server)) else {
         return;
     };
-    caption.claim(Claim::NotElected { server: candidate, group });
+    caption.claim(StoryClaim::NotElected { server: candidate, group });
     caption.sentence(Tone::Strong, &format!("{candidate} asked for votes, but has not won."));
     let refusal =
         |event: &Event| sent(event, MessageKind::VoteRefused).filter(|(_, to)| *to == candidate && event.at >= began);
@@ -156,7 +157,7 @@ fn lost_election(
     else {
         return;
     };
-    caption.claim(Claim::RefusedVote { voter, candidate });
+    caption.claim(StoryClaim::RefusedVote { voter, candidate });
     let is_reason = |event: &&Event| {
         event.at >= began && matches!(event.kind, EventKind::Protocol { server, .. } if server == voter)
     };

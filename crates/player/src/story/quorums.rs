@@ -4,12 +4,12 @@ use replicarium_engine::replication::{Description, OperationOptions, Quorums};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, View};
 use replicarium_session::Session;
+use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::answers::Versions;
 use super::beat::{Beat, Gathered, Request};
 use super::survival::losses;
 use super::words::{client_subject, list, short_name};
-use super::{Caption, Claim, Tone};
 use crate::settings;
 
 /// The number of replicas, and the sizes of the write and read quorums.
@@ -24,9 +24,9 @@ fn claim_sizes(caption: &mut Caption, protocol: Description, own: OperationOptio
     let (members, Quorums { read, write, .. }) = protocol.servers().zip(protocol.quorums())?;
     let write = own.write_quorum.map_or(write, |size| size.of(members));
     let read = own.read_quorum.map_or(read, |size| size.of(members));
-    caption.claim(Claim::Members(members));
-    caption.claim(Claim::QuorumSize { is_write: true, count: write });
-    caption.claim(Claim::QuorumSize { is_write: false, count: read });
+    caption.claim(StoryClaim::Members(members));
+    caption.claim(StoryClaim::QuorumSize { is_write: true, count: write });
+    caption.claim(StoryClaim::QuorumSize { is_write: false, count: read });
     Some(Sizes { n: members, w: write, r: read })
 }
 
@@ -62,7 +62,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         }
         Beat::Stored { server, file, version, ref servers } => {
             let verb = if servers.len() == 1 { "has" } else { "have" };
-            let servers = caption.claim(Claim::WriteQuorum { file, version, servers: servers.clone() });
+            let servers = caption.claim(StoryClaim::WriteQuorum { file, version, servers: servers.clone() });
             let version = version.map(|version| format!(" {version}")).unwrap_or_default();
             caption.say(&format!("{servers} {verb} acknowledged {}{version},", name(file)));
             caption.say(&format!("so {server} confirms the write."));
@@ -72,13 +72,13 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             let read = request.operation;
             let row = view.ledger.rows.iter().find(|row| row.file == request.file);
             if gathered.siblings.len() > 1 {
-                let count = caption.claim(Claim::Siblings { read, count: gathered.siblings.len() });
+                let count = caption.claim(StoryClaim::Siblings { read, count: gathered.siblings.len() });
                 let versions = list(&gathered.siblings, 3, "versions");
                 caption.say(&format!("{client} reads {} and gets", name(request.file)));
                 caption.sentence(Tone::Strong, &format!("{count} siblings:")).then(&format!(" {versions}."));
                 caption.say("They were concurrent, so the client must merge them.");
             } else if row.is_some_and(|row| row.verdict == Verdict::LostAcknowledged) {
-                let got = caption.claim(Claim::Found { read, version: found });
+                let got = caption.claim(StoryClaim::Found { read, version: found });
                 caption.say(&format!("{client} reads {} and gets {got}.", name(request.file)));
                 losses(caption, session, view, false);
             } else {
@@ -102,22 +102,22 @@ fn quorum_sets(caption: &mut Caption, request: Request, gathered: &Gathered, (w,
     let Gathered { sets, written, .. } = gathered;
     if !sets.written.is_empty() {
         let servers = sets.written.clone();
-        let servers = caption.claim(Claim::WriteQuorum { file: request.file, version: *written, servers });
+        let servers = caption.claim(StoryClaim::WriteQuorum { file: request.file, version: *written, servers });
         caption.say(&format!("The write went to {servers} (W = {w})."));
     }
-    let servers = caption.claim(Claim::ReadQuorum { read: request.operation, servers: sets.read.clone() });
+    let servers = caption.claim(StoryClaim::ReadQuorum { read: request.operation, servers: sets.read.clone() });
     caption.say(&format!("The read asks {servers} (R = {r})."));
 }
 
 fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, versions: Versions, is_deleted: bool) {
     let read = request.operation;
     let Versions { found, acknowledged } = versions;
-    let got = caption.claim(Claim::Found { read, version: found });
+    let got = caption.claim(StoryClaim::Found { read, version: found });
     let Some(written) = gathered.written.filter(|written| found <= Some(*written)) else {
         caption.say(&format!("The client gets {got}."));
         return;
     };
-    let shared = caption.claim(Claim::Overlap(gathered.sets.overlap()));
+    let shared = caption.claim(StoryClaim::Overlap(gathered.sets.overlap()));
     let is_latest = found == Some(written) || (is_deleted && found.is_none());
     let missed =
         if found < acknowledged { acknowledged } else { (is_deleted && !gathered.is_concurrent).then_some(written) };
@@ -131,7 +131,7 @@ fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, version
             caption.sentence(Tone::Strong, "They don't overlap,").then(&format!(" {spread} the client gets {got}."));
         }
         (false, is_disjoint, Some(version)) => {
-            caption.claim(Claim::Missed { read, version });
+            caption.claim(StoryClaim::Missed { read, version });
             if is_disjoint {
                 let got = if found.is_some() { format!("the stale {got}") } else { got };
                 caption.sentence(Tone::Bad, "They don't overlap,").then(&format!(" so the client gets {got}."));
@@ -141,7 +141,7 @@ fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, version
             }
         }
         (false, _, None) if gathered.is_concurrent => {
-            caption.claim(Claim::Concurrent { read, version: written });
+            caption.claim(StoryClaim::Concurrent { read, version: written });
             caption.say(&format!("The read began before the write was acknowledged, and the client gets {got}."));
         }
         (false, _, None) => {

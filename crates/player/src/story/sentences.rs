@@ -6,14 +6,15 @@ use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, OperationKind, Ser
 use replicarium_session::Session;
 use replicarium_stage::scene::focus::{self, Focus};
 use replicarium_stage::scene::primaries;
+use replicarium_table::caption::{Caption, StoryClaim, Tone, Topic};
+use replicarium_table::verdicts::Verdicts;
 
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
 use super::vocabulary::Vocabulary;
 use super::words::{adjustable_name, client_subject, first_sentence, in_plain_words, list, short_name, with_names};
-use super::{Caption, Claim, Tone, Topic, answers, consensus, quorums, services, shards, sites};
+use super::{answers, consensus, quorums, services, shards, sites};
 use crate::action::is_service;
-use crate::verdicts::Verdicts;
 
 /// The caption for a beat of a run that is now as `view` shows it.
 pub(crate) fn caption(beat: &Beat, session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
@@ -263,8 +264,8 @@ impl Writer<'_> {
     fn update(&mut self, Update { server, file: id, version }: Update, to: &[ServerId], after_ack: bool) {
         let file = self.file(id);
         let leader = self.roles.leader;
-        let receivers = self.caption.claim(Claim::Sent { server, file: id, version, to: to.to_vec() });
-        let version = self.caption.claim(Claim::Logged { server, file: id, version });
+        let receivers = self.caption.claim(StoryClaim::Sent { server, file: id, version, to: to.to_vec() });
+        let version = self.caption.claim(StoryClaim::Logged { server, file: id, version });
         let replicas = match to.len() {
             1 => format!("its {}, {receivers}", self.roles.follower),
             2 | 3 => format!("its {}, {receivers}", self.roles.followers()),
@@ -292,7 +293,7 @@ impl Writer<'_> {
             return self
                 .say(&format!("{file} {version} has reached the end of the chain, so {server} confirms the write."));
         }
-        let acks = self.caption.claim(Claim::Acks { server, file: id, version, count });
+        let acks = self.caption.claim(StoryClaim::Acks { server, file: id, version, count });
         self.say(&match count {
             0 if self.is_replicated(id) => {
                 format!("{server} confirms {file} {version} without an ack from any {}.", self.roles.follower)
@@ -305,7 +306,7 @@ impl Writer<'_> {
 
     fn suspected(&mut self, server: ServerId) {
         let is_up = self.server(server).is_some_and(|one| one.status == ServerStatus::Up);
-        let server = self.caption.claim(Claim::Running { server, is_up });
+        let server = self.caption.claim(StoryClaim::Running { server, is_up });
         self.say(&if is_up {
             format!("{server}'s heartbeats don't arrive, so it is declared failed. In fact it is still running.")
         } else {
@@ -316,7 +317,7 @@ impl Writer<'_> {
     /// Without fencing, only the new leader rejects the messages of the old one.
     fn fenced(&mut self, server: ServerId, from: NodeId) {
         let is_fenced = self.view.policy.promises().acks.is_fenced;
-        self.caption.claim(Claim::Fencing(is_fenced));
+        self.caption.claim(StoryClaim::Fencing(is_fenced));
         self.say(&format!("{server} rejects a message from {from}, which has been replaced."));
         if is_fenced {
             self.say("This is fencing.");
@@ -343,7 +344,7 @@ impl Writer<'_> {
     }
 
     fn takeover(&mut self, server: ServerId, group: GroupId, epoch: Epoch) {
-        let name = self.caption.claim(Claim::TookOver { server, group, epoch });
+        let name = self.caption.claim(StoryClaim::TookOver { server, group, epoch });
         let leader = self.roles.leader;
         let files = self.partial_takeover(server, group);
         let of_files = format!(" of {}", list(&files, 2, "files"));
@@ -356,7 +357,7 @@ impl Writer<'_> {
         };
         self.say(&format!("Failover: {name} takes over as the {leader}{scope}."));
         if let Some(rival) = primaries(group, self.view).into_iter().find(|other| *other != server) {
-            let rival = self.caption.claim(Claim::ClaimsToLead { server: rival, group });
+            let rival = self.caption.claim(StoryClaim::ClaimsToLead { server: rival, group });
             self.caption.sentence(Tone::Bad, &format!("{rival} still believes that it is the {leader}."));
         }
     }

@@ -1,11 +1,11 @@
 //! The sentences about services, which come from their verdicts.
 
 use replicarium_engine::world::ledger::ServiceVerdict;
+use replicarium_table::caption::{Caption, StoryClaim, Tone};
+use replicarium_table::verdicts::{Outage, Verdict, Verdicts};
+use replicarium_table::website::WEBSITE;
 
 use super::words::{list, short_name};
-use super::{Caption, Claim, Tone};
-use crate::verdicts::{Outage, Verdict, Verdicts};
-use crate::website::WEBSITE;
 
 /// Describes the first service, and any other that is down or overloaded.
 pub(super) fn write(caption: &mut Caption, verdicts: &Verdicts) {
@@ -35,7 +35,7 @@ fn state(caption: &mut Caption, verdict: &Verdict, verdicts: &Verdicts) {
         _ => short_name(name),
     };
     let trouble = Some(verdict.row.verdict).filter(|verdict| *verdict >= ServiceVerdict::Overloaded);
-    caption.claim(Claim::OfService { name: name.clone(), trouble });
+    caption.claim(StoryClaim::OfService { name: name.clone(), trouble });
     let predicate = match &verdict.outage {
         Some(Outage::Starting) => {
             caption.say(&format!("{subject} is starting."));

@@ -6,11 +6,11 @@ use replicarium_engine::sim::FileId;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{FileDescription, OperationKind, View};
 use replicarium_session::Session;
+use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::beat::{Beat, Request};
 use super::survival::{losses, unavailable};
 use super::words::{client_subject, short_name};
-use super::{Caption, Claim, Tone};
 use crate::settings;
 use replicarium_stage::scene::featured::{featured, shards_online};
 
@@ -21,9 +21,9 @@ fn code(protocol: Description) -> Option<(usize, usize)> {
 
 /// Claims a code, and returns its shards as in "4 data and 2 parity shards".
 fn claim_code(caption: &mut Caption, (data, all): (usize, usize)) -> String {
-    caption.claim(Claim::Members(all));
+    caption.claim(StoryClaim::Members(all));
     let parity = counted(all.saturating_sub(data) as u64, "parity shard");
-    format!("{} data and {parity}", caption.claim(Claim::QuorumSize { is_write: false, count: data }))
+    format!("{} data and {parity}", caption.claim(StoryClaim::QuorumSize { is_write: false, count: data }))
 }
 
 /// Writes the caption of a beat that has its own words under an erasure code; returns whether it has.
@@ -42,7 +42,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             caption.say(&format!("{client} writes {}. One server turns it into {shards}.", name(file)));
         }
         Beat::Stored { server, file, version, ref servers } => {
-            caption.claim(Claim::WriteQuorum { file, version, servers: servers.clone() });
+            caption.claim(StoryClaim::WriteQuorum { file, version, servers: servers.clone() });
             let count = servers.len();
             let file = name(file);
             caption
@@ -56,7 +56,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             gathered: Some(ref gathered),
         } if found >= acknowledged => {
             let servers =
-                caption.claim(Claim::ReadQuorum { read: request.operation, servers: gathered.sets.read.clone() });
+                caption.claim(StoryClaim::ReadQuorum { read: request.operation, servers: gathered.sets.read.clone() });
             let client = client_subject(request.client, view);
             caption.say(&format!("{client} reads {}, rebuilt from the shards on {servers}.", name(request.file)));
         }
@@ -92,8 +92,8 @@ fn too_few_left(caption: &mut Caption, session: &Session, row: &LedgerRow) -> bo
         reason.claims().filter(|claim| matches!(claim, check::Claim::Shards { .. } | check::Claim::ShardsNeeded(_)));
     let (Some(left), Some(needed)) = (counts.next(), counts.next()) else { return false };
     let verb = if matches!(left, check::Claim::Shards { left: 1, .. }) { "is" } else { "are" };
-    let [left, needed] = [left, needed].map(|claim| caption.claim(Claim::Ledger(file, claim.clone())));
-    caption.claim(Claim::Lost { file, version: None });
+    let [left, needed] = [left, needed].map(|claim| caption.claim(StoryClaim::Ledger(file, claim.clone())));
+    caption.claim(StoryClaim::Lost { file, version: None });
     caption.sentence(Tone::Bad, &format!("{} is lost:", short_name(&row.name)));
     caption.then(&format!(" {left} {verb} left, and it takes {needed}."));
     true
@@ -110,9 +110,9 @@ fn intact(
     let name = short_name(&row.name);
     let count = shards_online(description, view);
     let corrupt = description.holders.iter().filter(|holder| holder.health == CopyHealth::Corrupt).count();
-    let online = caption.claim(Claim::RunningCount { file, count, is_exact: true });
-    let total = caption.claim(Claim::Members(all));
-    let enough = caption.claim(Claim::Ledger(file, check::Claim::ShardsNeeded(needed)));
+    let online = caption.claim(StoryClaim::RunningCount { file, count, is_exact: true });
+    let total = caption.claim(StoryClaim::Members(all));
+    let enough = caption.claim(StoryClaim::Ledger(file, check::Claim::ShardsNeeded(needed)));
     let verb = |count: usize| if count == 1 { "is" } else { "are" };
     if row.verdict == Verdict::Unavailable {
         unavailable(caption, session, &[row]);
@@ -120,11 +120,11 @@ fn intact(
             caption.say(&format!("{online} of its {total} shards {} online, and it takes {enough}.", verb(count)));
         }
     } else if corrupt > 0 && !view.policy.control.checksums {
-        let rotten = caption.claim(Claim::CorruptShards { file, count: corrupt });
+        let rotten = caption.claim(StoryClaim::CorruptShards { file, count: corrupt });
         caption.sentence(Tone::Bad, &format!("{rotten} of {name}'s {total} shards {} corrupt,", verb(corrupt)));
         caption.then(" and without checksums a read can't tell.");
     } else {
-        caption.claim(Claim::NotLost(file));
+        caption.claim(StoryClaim::NotLost(file));
         let left = if count < all { format!(", and {online} {} usable", verb(count)) } else { String::new() };
         caption.sentence(Tone::Good, &format!("{name} is intact:"));
         caption.then(&format!(" any {enough} of its {total} shards are enough{left}."));
@@ -146,6 +146,6 @@ fn margin(caption: &mut Caption, session: &Session, file: FileId) {
             check::Claim::CouldBlock => "One more failure could make it unreadable.",
             _ => continue,
         });
-        caption.claim(Claim::Ledger(file, claim.clone()));
+        caption.claim(StoryClaim::Ledger(file, claim.clone()));
     }
 }

@@ -6,24 +6,24 @@ use replicarium_engine::sim::NodeId;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Direction, Event, EventKind, ServerStatus, View};
 use replicarium_session::Session;
+use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::beat::{Beat, Update};
 use super::survival::losses;
 use super::words::{client_subject, short_name};
-use super::{Caption, Claim, Tone};
 
 /// Writes the caption of a beat that has its own words here; returns whether it has.
 pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view: &View) -> bool {
     let name = |file| short_name(session.file_name(file));
     match *beat {
         Beat::Confirmed { update: Update { server, file, version }, acks } => {
-            caption.claim(Claim::Acks { server, file, version, count: acks });
+            caption.claim(StoryClaim::Acks { server, file, version, count: acks });
             caption.say(&format!("{server} acknowledges {} {version} without waiting for another site.", name(file)));
         }
         Beat::Read { request, .. } if session.siblings(request.operation).len() > 1 => {
             let read = request.operation;
             let client = client_subject(request.client, view);
-            let count = caption.claim(Claim::Siblings { read, count: session.siblings(read).len() });
+            let count = caption.claim(StoryClaim::Siblings { read, count: session.siblings(read).len() });
             caption.say(&format!("{client} reads {} and gets", name(request.file)));
             caption.sentence(Tone::Strong, &format!("{count} siblings.")).say("The client must merge them.");
         }
@@ -37,7 +37,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             let Some((row, difference)) = rows.find_map(|row| Some((row, session.site_difference(row.file)?))) else {
                 return agreement(caption, session, view).is_some();
             };
-            let sites = caption.claim(Claim::Ledger(row.file, check::Claim::Differ(difference)));
+            let sites = caption.claim(StoryClaim::Ledger(row.file, check::Claim::Differ(difference)));
             let name = name(row.file);
             if difference.has_same_updates {
                 caption.sentence(Tone::Bad, &format!("{sites} have diverged:"));
@@ -61,7 +61,7 @@ fn agreement(caption: &mut Caption, session: &Session, view: &View) -> Option<()
     if !can_diverge || !are_up || row.copies.len() < 2 || has(CopyHealth::Corrupt) || has(CopyHealth::Missing) {
         return None;
     }
-    caption.claim(Claim::SitesAgree(row.file));
+    caption.claim(StoryClaim::SitesAgree(row.file));
     let name = short_name(&row.name);
     if has(CopyHealth::Stale) && row.verdict.is_intact() {
         caption.say(&format!("The sites have the same contents of {name}, but some still lack an update."));

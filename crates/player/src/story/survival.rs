@@ -6,9 +6,10 @@ use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{EventKind, OperationKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 use replicarium_stage::scene::loss;
+use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::words::{list, short_name};
-use super::{Caption, Claim, Tone, takeover_time, write_names};
+use super::{takeover_time, write_names};
 
 /// After more letters than this, a caption has no room for both a loss and its reason.
 const SHORT_SENTENCE: usize = 45;
@@ -31,7 +32,7 @@ fn subject<'a>(rows: &[&LedgerRow], singular: &'a str, plural: &'a str) -> (Stri
 }
 
 /// Makes the same claim about each of these files; returns its words.
-fn claim_each(caption: &mut Caption, rows: &[&LedgerRow], claim: &dyn Fn(FileId) -> Claim) -> String {
+fn claim_each(caption: &mut Caption, rows: &[&LedgerRow], claim: &dyn Fn(FileId) -> StoryClaim) -> String {
     rows.iter().fold(String::new(), |_, row| caption.claim(claim(row.file)))
 }
 
@@ -43,9 +44,9 @@ pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
         let servers = live_copies(first, view);
         let (files, verb) = subject(&live, "survives", "survive");
         let place = if live.iter().all(|row| live_copies(row, view) == servers) {
-            claim_each(caption, &live, &|file| Claim::RunningCopies { file, servers: servers.clone() })
+            claim_each(caption, &live, &|file| StoryClaim::RunningCopies { file, servers: servers.clone() })
         } else {
-            claim_each(caption, &live, &|file| Claim::RunningCount { file, count: 1, is_exact: false });
+            claim_each(caption, &live, &|file| StoryClaim::RunningCount { file, count: 1, is_exact: false });
             "other servers".to_owned()
         };
         caption.sentence(Tone::Good, &format!("{files} {verb}")).then(&format!(" on {place}."));
@@ -61,7 +62,7 @@ fn in_doubt<'a>(caption: &mut Caption, session: &Session, rows: &[&'a LedgerRow]
     for row in rows {
         let (_, reason) = session.ledger_reason(row.file);
         if let Some(claim) = reason.claims().find(|claim| matches!(claim, check::Claim::InTransit(_))) {
-            caption.claim(Claim::Ledger(row.file, claim.clone()));
+            caption.claim(StoryClaim::Ledger(row.file, claim.clone()));
             doubtful.push(*row);
         } else {
             kept.push(*row);
@@ -78,8 +79,8 @@ fn without_running_copies(caption: &mut Caption, session: &Session, rows: &[&Led
     let rows = &in_doubt(caption, session, rows);
     if !rows.is_empty() {
         let (files, verb) = subject(rows, "is", "are");
-        claim_each(caption, rows, &Claim::NotLost);
-        claim_each(caption, rows, &|file| Claim::RunningCount { file, count: 0, is_exact: true });
+        claim_each(caption, rows, &StoryClaim::NotLost);
+        claim_each(caption, rows, &|file| StoryClaim::RunningCount { file, count: 0, is_exact: true });
         caption.say(&format!("{files} {verb} not lost, but no running server has an up-to-date copy on disk."));
     }
 }
@@ -91,18 +92,18 @@ pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with
         .partition(|row| is_corrupted(session, row));
     // Such a file need not be lost for good, because a log may still have its update intact.
     if !rotten.is_empty() {
-        claim_each(caption, &rotten, &Claim::NoIntactCopy);
+        claim_each(caption, &rotten, &StoryClaim::NoIntactCopy);
         caption.sentence(Tone::Bad, &format!("No up-to-date copy of {} is intact.", subject(&rotten, "", "").0));
     }
     let is_gone =
         |row: &LedgerRow| !row.is_deletion && row.copies.iter().all(|(_, health)| *health == CopyHealth::Missing);
     let (files, verb) = subject(&lost, "is", "are");
-    claim_each(caption, &lost, &|file| Claim::Lost { file, version: None });
+    claim_each(caption, &lost, &|file| StoryClaim::Lost { file, version: None });
     match lost.as_slice() {
         [] => {}
         [row] if !is_gone(row) => lost_write(caption, session, row.file, &files),
         rows if rows.iter().all(|row| is_gone(row)) => {
-            claim_each(caption, rows, &Claim::NoCopyLeft);
+            claim_each(caption, rows, &StoryClaim::NoCopyLeft);
             caption.sentence(Tone::Bad, &format!("{files} {verb} lost{}", if with_reason { ":" } else { "." }));
             let has_backup = !session.backups().is_empty();
             match rows {
@@ -110,7 +111,7 @@ pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with
                 [LedgerRow { file, copies, .. }]
                     if copies.len() == 1 && has_never_moved(*file, session) && !has_backup =>
                 {
-                    let server = caption.claim(Claim::HadOnlyCopy { file: *file, server: copies[0].0 });
+                    let server = caption.claim(StoryClaim::HadOnlyCopy { file: *file, server: copies[0].0 });
                     caption.then(&format!(" {server} had the only copy."));
                 }
                 _ => {
@@ -148,7 +149,7 @@ pub(super) fn restorable(caption: &mut Caption, session: &Session, view: &View) 
     };
     let found = view.ledger.rows.iter().filter(is_gone).find_map(|row| Some((row, better_backup(row, session)?)));
     if let Some((row, claim @ check::Claim::Restorable { version, .. })) = found {
-        caption.claim(Claim::Ledger(row.file, claim));
+        caption.claim(StoryClaim::Ledger(row.file, claim));
         caption.sentence(Tone::Good, &format!("A backup has {} {version}.", short_name(&row.name)));
     }
 }
@@ -166,11 +167,11 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
     let is_deletion = lost.is_some_and(|lost| lost.deletes);
     let (_, reason) = session.ledger_reason(file);
     if is_deletion && reason.claims().any(|claim| matches!(claim, check::Claim::Has { .. })) {
-        caption.claim(Claim::Undeleted(file));
+        caption.claim(StoryClaim::Undeleted(file));
         caption.sentence(Tone::Bad, &format!("{name} is back")).then(", although its deletion was acknowledged.");
         return;
     }
-    let version = caption.claim(Claim::Lost { file, version: lost.map(|lost| lost.version) });
+    let version = caption.claim(StoryClaim::Lost { file, version: lost.map(|lost| lost.version) });
     let write = match lost {
         Some(_) if is_deletion => format!("A deletion of {name}"),
         Some(lost) => takeover_time(session)
@@ -192,7 +193,7 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
         reason.claims().collect::<Vec<_>>()[..]
         && has_room
     {
-        let [lacks, holders] = [lacks, holders].map(|claim| caption.claim(Claim::Ledger(file, claim.clone())));
+        let [lacks, holders] = [lacks, holders].map(|claim| caption.claim(StoryClaim::Ledger(file, claim.clone())));
         caption.say(&format!("{lacks} leads without it, so {holders} must discard it."));
     }
 }
@@ -212,8 +213,8 @@ pub(super) fn unavailable(caption: &mut Caption, session: &Session, rows: &[&Led
     let rows = &in_doubt(caption, session, rows);
     if !rows.is_empty() {
         let (files, verb) = subject(rows, "is", "are");
-        claim_each(caption, rows, &Claim::Unavailable);
-        claim_each(caption, rows, &Claim::NotLost);
+        claim_each(caption, rows, &StoryClaim::Unavailable);
+        claim_each(caption, rows, &StoryClaim::NotLost);
         caption.sentence(Tone::Bad, &format!("{files} {verb} unavailable")).then(", but not lost.");
     }
 }
@@ -230,7 +231,7 @@ pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
     if let Some(count) = redundant.iter().map(|row| copies(row)).min() {
         let (files, verb) = subject(&redundant, "has", "each have");
         let is_exact = redundant.iter().all(|row| copies(row) == count);
-        let count = claim_each(caption, &redundant, &|file| Claim::RunningCount { file, count, is_exact });
+        let count = claim_each(caption, &redundant, &|file| StoryClaim::RunningCount { file, count, is_exact });
         caption.say(&format!("{files} {verb} "));
         caption.parts.push((Tone::Good, format!("{count} copies.")));
     }
@@ -239,7 +240,9 @@ pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
     unavailable(caption, session, &blocked);
     losses(caption, session, view, false);
     if view.servers.iter().all(|server| server.status != ServerStatus::Up) {
-        caption.claims.extend(view.servers.iter().map(|server| Claim::Running { server: server.id, is_up: false }));
+        caption
+            .claims
+            .extend(view.servers.iter().map(|server| StoryClaim::Running { server: server.id, is_up: false }));
         caption.say("No server is running.");
     } else if (caption.parts.is_empty() && view.services.is_empty())
         || takeover_time(session).is_some() && view.ledger.rows.iter().any(|row| row.verdict == Verdict::Pending)
@@ -253,15 +256,18 @@ fn single_copies(caption: &mut Caption, rows: &[&LedgerRow], view: &View) {
     let (files, verb) = subject(rows, "has", "each have");
     let servers = live_copies(first, view);
     let place = if rows.iter().all(|row| live_copies(row, view) == servers) {
-        format!(", on {}", claim_each(caption, rows, &|file| Claim::RunningCopies { file, servers: servers.clone() }))
+        format!(
+            ", on {}",
+            claim_each(caption, rows, &|file| StoryClaim::RunningCopies { file, servers: servers.clone() })
+        )
     } else {
-        claim_each(caption, rows, &|file| Claim::RunningCount { file, count: 1, is_exact: true });
+        claim_each(caption, rows, &|file| StoryClaim::RunningCount { file, count: 1, is_exact: true });
         String::new()
     };
     let is_alone =
         |row: &&LedgerRow| row.copies.iter().filter(|(_, health)| *health != CopyHealth::Missing).count() == 1;
     let kind = if rows.iter().all(is_alone) {
-        claim_each(caption, rows, &Claim::OnlyCopy);
+        claim_each(caption, rows, &StoryClaim::OnlyCopy);
         "copy"
     } else {
         "up-to-date copy online"
@@ -282,13 +288,13 @@ fn nothing_acknowledged(caption: &mut Caption, view: &View) {
     let mut open = view.operations.iter().filter(|one| one.file == row.file && one.ended.is_none());
     let name = short_name(&row.name);
     if open.any(|operation| operation.kind != OperationKind::Read) {
-        caption.claim(Claim::UnderWay(row.file));
+        caption.claim(StoryClaim::UnderWay(row.file));
         caption.say(&format!("A write of {name} is under way."));
     } else if row.is_deletion {
         // This may be a late attempt of a write that was acknowledged before.
         caption.say(&format!("{name} was written again after its deletion."));
     } else {
-        caption.claim(Claim::Unacknowledged(row.file));
+        caption.claim(StoryClaim::Unacknowledged(row.file));
         caption.say(&format!("A server has stored {name}, but the write was not acknowledged."));
     }
 }

@@ -5,8 +5,8 @@ use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::OperationKind;
 use replicarium_session::Session;
 use replicarium_stage::scene::change_label;
+use replicarium_table::caption::Caption;
 
-use super::Caption;
 use super::beat::{Beat, Request};
 use super::words::short_name;
 

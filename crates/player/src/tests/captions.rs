@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_scenario::{Override, Scenario};
+use replicarium_table::opening::with_settings;
 
 use super::Visit;
 use crate::action::Action;
@@ -57,7 +58,7 @@ fn no_variation_opens_with_the_story_of_the_original() {
 #[test]
 fn another_protocol_does_not_open_with_the_story_of_the_original() {
     let copies = Override { key: "protocol.name".to_owned(), value: "primary-replica".to_owned() };
-    let visit = watched(settings::with(&scenario("erasure-repair", None), &[copies]).unwrap());
+    let visit = watched(with_settings(&scenario("erasure-repair", None), &[copies]).unwrap());
     assert_says(&visit, "copies", "shard");
     assert_says(&watched(scenario("erasure-repair", Some(1))), "three full copies", "shard");
 }

@@ -11,14 +11,14 @@ use replicarium_engine::sim::{Content, ServerId, Span};
 use replicarium_engine::world::{Command, CopyCount, Placement, RandomFault, RandomFaultKind};
 use replicarium_scenario::{PLAN_LIMIT, Scenario, StoryStep};
 use replicarium_session::{Fulfilment, Session};
+use replicarium_table::{Overview, backup};
 
 use super::claims::runs::Random;
-use crate::board::backup;
 use crate::demo::draft::{Draft, StepProblem, escaped};
 use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
 use crate::demo::omission::Omission;
-use crate::table::Overview;
+use crate::overview::Narrated as _;
 
 const KILL: Command = Command::Kill { server: ServerId(1) };
 

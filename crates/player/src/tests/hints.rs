@@ -4,9 +4,9 @@ use replicarium_engine::sim::{ClientId, Span};
 use replicarium_engine::world::{Command, ServerStatus};
 use replicarium_scenario::{Scenario, command_from_line};
 use replicarium_session::Session;
+use replicarium_table::verdicts::Verdicts;
 
 use crate::hint::{Hint, hint};
-use crate::verdicts::Verdicts;
 
 const ACTIONS: [&str; 13] = [
     "kill S1",

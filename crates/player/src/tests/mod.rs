@@ -7,6 +7,7 @@ mod guide;
 mod hints;
 mod library;
 mod names;
+mod overview;
 mod quorums;
 #[cfg(not(target_arch = "wasm32"))]
 mod rewording;
@@ -14,6 +15,7 @@ mod sites;
 mod steps;
 mod systems;
 mod takeover;
+mod verdicts;
 
 use std::sync::Arc;
 
@@ -25,11 +27,12 @@ use replicarium_engine::world::{ServerStatus, View};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_stage::logs::Cell;
+use replicarium_table::caption::{Tone, Topic};
+use replicarium_table::origin::ADDED_SERVERS_LIMIT;
 
-use crate::action::{Action, Button, SERVERS_LIMIT};
+use crate::action::{Action, Button};
 use crate::advice::stage::{NextPress, OPENING, suggest};
 use crate::run::Run;
-use crate::story::{Tone, Topic};
 use crate::view::front::BUTTONS;
 
 const FRAME_MS: f64 = 1_000.0 / 60.0;
@@ -243,7 +246,7 @@ fn is_possible(step: &NextPress, view: &View) -> bool {
         NextPress::Act(Action::Restart(id) | Action::Resume(id)) => {
             status(id).is_some_and(|status| status != ServerStatus::Up)
         }
-        NextPress::Act(Action::AddServer) => view.servers.len() < SERVERS_LIMIT,
+        NextPress::Act(Action::AddServer) => view.servers.len() < ADDED_SERVERS_LIMIT,
         NextPress::Act(_) | NextPress::WriteTwice => {
             view.servers.iter().any(|server| server.status == ServerStatus::Up)
         }
@@ -264,7 +267,7 @@ fn the_caption_and_its_suggestion_are_right_whatever_the_visitor_does() {
                 0..=3 if server.status == ServerStatus::Up => Some(Action::Kill(server.id)),
                 0..=3 => Some(Action::Restart(server.id)),
                 4 | 5 => Some(Action::Write),
-                6 if visit.run.view().servers.len() < SERVERS_LIMIT => Some(Action::AddServer),
+                6 if visit.run.view().servers.len() < ADDED_SERVERS_LIMIT => Some(Action::AddServer),
                 7 => Some(Action::Store("me.png".to_owned(), Content::new(&[1; 900]))),
                 _ => None,
             };

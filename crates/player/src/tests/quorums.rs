@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_scenario::Scenario;
+use replicarium_table::opening::with_settings;
 
 use super::Visit;
 use crate::action::Action;
@@ -22,7 +23,7 @@ fn texts(selector: &Selector) -> Vec<&str> {
 fn chosen(scenario: &Scenario, text: &str) -> Scenario {
     let mut options = settings::selectors(scenario).into_iter().flat_map(|selector| selector.options);
     let (_, values) = options.find(|(known, _)| known == text).unwrap_or_else(|| panic!("{text} isn't offered"));
-    settings::with(scenario, &values).unwrap()
+    with_settings(scenario, &values).unwrap()
 }
 
 fn watched(scenario: Scenario) -> Visit {

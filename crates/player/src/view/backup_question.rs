@@ -1,9 +1,8 @@
 //! What the front page and the lab say before a backup is restored or replaced.
 
 use replicarium_engine::text::listed;
+use replicarium_table::backup::RestorePreview;
 use yew::prelude::*;
-
-use crate::board::backup::RestorePreview;
 
 /// The title above [`restore`].
 pub const RESTORE_TITLE: &str = "Restore the backup";

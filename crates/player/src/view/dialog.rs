@@ -1,6 +1,6 @@
 //! A modal dialog of the front page.
 
-use crate::view::verbatim::verbatim;
+use replicarium_table::view::verbatim::verbatim;
 use yew::prelude::*;
 
 use super::modal::Modal;

@@ -4,14 +4,14 @@ use replicarium_engine::sim::ServerId;
 use replicarium_stage::layout::Adjustments;
 use replicarium_stage::requests;
 use replicarium_stage::view::{Controls, ServerButton, Stage, diagrams};
+use replicarium_table::has_room;
+use replicarium_table::view::overview::move_messages;
 use web_sys::{Element, ShadowRootInit, ShadowRootMode};
 use yew::prelude::*;
 
 use super::exercise_table::{self, Contents};
-use super::table::move_messages;
 use super::{history, style};
 use crate::run::{Run, Shown};
-use crate::table::has_room;
 
 /// A stage in a shadow tree of its own. It takes its colours from the page.
 pub struct EmbeddedStage {

@@ -8,13 +8,13 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, FILE_NAME_LIMIT, FileRequest, Placement, ReadFrom, ServerStatus, View};
 use replicarium_session::Session;
 use replicarium_stage::export::download;
+use replicarium_table::grid::Grid;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::file_draft::{self, Fields};
 use super::pictures::SCALED_SUFFIX;
 use crate::action::{Action, new_file};
-use crate::board::Board;
 use crate::parts::part;
 use crate::player::mode::Mode;
 
@@ -81,23 +81,23 @@ impl Opened {
     /// A copy in the lab's table.
     #[must_use]
     pub fn copy(session: &Session, view: &View, server: ServerId, file: FileId) -> Self {
-        Self::of(session, view, Some(&Board::of(session, view)), server, file)
+        Self::of(session, view, Some(&Grid::of(session, view)), server, file)
     }
 
     fn in_player(mode: &Mode, copy: Option<(ServerId, FileId)>) -> Option<Self> {
         let session = mode.session()?;
         let view = &session.view();
-        let board = mode.free_play().map(|_| Board::of(session, view));
+        let grid = mode.free_play().map(|_| Grid::of(session, view));
         // Where a story is about one file, a visitor's write goes to that file.
         let has_one_file =
             mode.story().is_some_and(|story| story.run().scene().protocol.has(Property::AnyMemberServes));
         let opened = match copy {
-            Some((server, file)) => Self::of(session, view, board.as_ref(), server, file),
+            Some((server, file)) => Self::of(session, view, grid.as_ref(), server, file),
             None if has_one_file => Self::next_write(session, view),
             None => Self::new_file(session, view),
         };
         let new_file = Action::WriteFile(String::new(), Content::new(&[])).command(session, view);
-        Some(Self { no_room: board.and_then(|board| board.limit(&new_file)), ..opened })
+        Some(Self { no_room: grid.and_then(|grid| grid.limit(&new_file)), ..opened })
     }
 
     /// Why a new file can't have this name. The form says so before it closes, which would lose the text.
@@ -124,7 +124,7 @@ impl Opened {
     }
 
     /// In a table, a file can be deleted, and written again without a copy to start from.
-    fn of(session: &Session, view: &View, board: Option<&Board>, server: ServerId, file: FileId) -> Self {
+    fn of(session: &Session, view: &View, grid: Option<&Grid>, server: ServerId, file: FileId) -> Self {
         let holder = view.servers.iter().find(|one| one.id == server);
         let copy = holder.and_then(|holder| holder.copies.iter().find(|copy| copy.file == file));
         let is_shard = session.describe(file).is_some_and(|file| file.protocol.splits_files());
@@ -154,14 +154,14 @@ impl Opened {
         let content = if is_shard { None } else { copy.map(|copy| copy.content.clone()) };
         Self {
             name: session.file_name(file).to_owned(),
-            text: content.as_ref().map_or_else(|| board.is_some().then(String::new), editable_text),
+            text: content.as_ref().map_or_else(|| grid.is_some().then(String::new), editable_text),
             content,
             existing: Vec::new(),
             state: Some(session.named(format!("{state} {reason}{scaled}"))),
             site,
             no_room: None,
-            can_delete: board.is_some() || session.describe(file).is_some_and(|file| file.wanted.is_some()),
-            removal: board.and_then(|board| board.row(session.file_name(file))?.drop_from(server)),
+            can_delete: grid.is_some() || session.describe(file).is_some_and(|file| file.wanted.is_some()),
+            removal: grid.and_then(|grid| grid.row(session.file_name(file))?.drop_from(server)),
         }
     }
 }

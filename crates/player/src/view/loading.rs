@@ -1,8 +1,9 @@
 //! The placeholder for a part of the program that is still being downloaded.
 
+use replicarium_table::opening::NOT_LOADED;
 use yew::prelude::*;
 
-use crate::parts::{Download, NOT_LOADED, Part};
+use crate::parts::{Download, Part};
 
 /// Downloads a part, says so, and offers to try again after a failure. `done` is called once the part is there.
 pub(super) fn wait_for<T: Copy>(part: &'static Part<T>, done: Callback<()>) -> Html {

@@ -2,8 +2,6 @@
 //! styles and its content security policy leave them alone.
 
 pub mod backup_question;
-mod board;
-pub mod caption;
 mod copy_field;
 mod database;
 mod dialog;
@@ -19,7 +17,6 @@ mod history;
 pub mod keyboard;
 mod lab_link;
 mod loading;
-mod media;
 pub mod modal;
 mod pictures;
 pub(crate) mod player;
@@ -31,11 +28,9 @@ pub mod search;
 pub mod share;
 pub(crate) mod shared_run;
 pub mod style;
-pub mod table;
 mod terms;
 mod time_slice;
 pub mod update;
-pub mod verbatim;
 mod why;
 
 pub use self::player::picture::of_table as picture_of_table;

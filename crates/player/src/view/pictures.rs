@@ -3,12 +3,12 @@
 use gloo::file::Blob;
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::FILE_SIZE_LIMIT_BYTES;
+use replicarium_stage::words::short_name;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{File, ImageBitmap, ImageEncodeOptions, OffscreenCanvas, OffscreenCanvasRenderingContext2d};
 
 use crate::player::message::Upload;
-use crate::story::short_name;
 
 /// A bigger picture is scaled down, so that the browser has room to keep the run.
 const BYTES_LIMIT: f64 = 1024.0 * 1024.0;

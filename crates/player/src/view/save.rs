@@ -1,12 +1,13 @@
 //! Saves the picture of a run as a file.
 
 use replicarium_stage::export::{self, Drawing};
+use replicarium_table::opening::NOT_LOADED;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Blob, Element, HtmlElement};
 use yew::prelude::*;
 
 use super::shared_run::SharedRun;
-use crate::parts::{NOT_LOADED, NotLoaded};
+use crate::parts::NotLoaded;
 
 const NOT_DRAWN: &str = "There is no picture to save, because the figure isn't displayed.";
 const NO_PNG: &str = "The browser can't create the PNG. A content security policy must allow img-src blob:.";

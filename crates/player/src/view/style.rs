@@ -7,17 +7,10 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
 /// A later rule overrides an earlier one, so the styles that arrive on demand go between these.
-static FIRST: [&str; 3] = [
+static FIRST: [&str; 4] = [
     include_str!("player.css"),
-    concat!(
-        include_str!("front.css"),
-        include_str!("file.css"),
-        include_str!("board/board.css"),
-        include_str!("board/traffic.css"),
-        include_str!("board/services.css"),
-        include_str!("free_play.css"),
-        include_str!("steps.css"),
-    ),
+    concat!(include_str!("front.css"), include_str!("file.css")),
+    concat!(include_str!("free_play.css"), include_str!("steps.css")),
     concat!(include_str!("save.css"), include_str!("presenting.css"), include_str!("variables.css")),
 ];
 
@@ -27,8 +20,8 @@ thread_local! {
 }
 
 fn text(stage: &str, other_views: &str) -> String {
-    let [player, free_play, last] = FIRST;
-    [player, view::SHARED_STYLES, stage, free_play, other_views, last].concat()
+    let [player, front, free_play, last] = FIRST;
+    [player, view::SHARED_STYLES, stage, front, replicarium_table::view::STYLES, free_play, other_views, last].concat()
 }
 
 /// Makes a part bring the styles of the stage and of the dialogs.

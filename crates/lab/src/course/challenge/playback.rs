@@ -5,10 +5,11 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Command, CommandError};
 use replicarium_player::moments::{Moment, moments};
 use replicarium_player::run::{Hidden, Run};
-use replicarium_player::story::{Caption, Topic, outcome};
+use replicarium_player::story::outcome;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_stage::scene::Detail;
+use replicarium_table::caption::{Caption, Topic};
 
 use crate::course::table_details;
 use crate::policy::rows;

@@ -2,8 +2,8 @@
 
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_player::next_step::{self, NEXT_KEY};
-use replicarium_player::view::caption;
 use replicarium_scenario::shown_span;
+use replicarium_table::view::caption;
 use yew::prelude::*;
 
 use super::moves::Choice;

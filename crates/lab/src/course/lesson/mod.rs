@@ -9,9 +9,9 @@ use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::{Command, ServerStatus};
 use replicarium_player::next_step;
 use replicarium_player::related::Related;
-use replicarium_player::view::caption;
 use replicarium_player::view::embedded::EmbeddedStage;
 use replicarium_player::view::keyboard::FocusKeeper;
+use replicarium_table::view::caption;
 use yew::prelude::*;
 
 use self::playback::{Outcome, Playback};

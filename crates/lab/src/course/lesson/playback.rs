@@ -4,8 +4,8 @@
 use replicarium_course::{Attempt, Exercise, GoalResult, GoalState, LessonPlan, Pause, Played, PossibleAnswer};
 use replicarium_engine::sim::Span;
 use replicarium_player::run::{Hidden, Run};
-use replicarium_player::story::{Caption, Topic};
 use replicarium_session::Session;
+use replicarium_table::caption::{Caption, Topic};
 
 use crate::course::rounding::rounded;
 use crate::course::table_details;

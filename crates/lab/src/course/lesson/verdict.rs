@@ -2,8 +2,8 @@
 
 use replicarium_course::{GoalResult, GoalState};
 use replicarium_player::next_step;
-use replicarium_player::story::Caption;
-use replicarium_player::view::caption;
+use replicarium_table::caption::Caption;
+use replicarium_table::view::caption;
 use yew::prelude::*;
 
 use super::playback::{Outcome, Playback};

@@ -1,6 +1,6 @@
 //! Passes each effect to the features that it concerns.
 
-use replicarium_player::table;
+use replicarium_player::subject::needs_stage;
 use replicarium_session::Session;
 
 use super::Lab;
@@ -90,7 +90,7 @@ impl Lab {
             Some(View::Stage) => false,
             Some(View::SpaceTime) | None => match self.course.opened() {
                 Some(opened) => opened.exercise.lesson_plan().is_ok_and(|plan| plan.details.shows_table),
-                None => !self.story.is_authored() || !table::needs_stage(self.runs.session()),
+                None => !self.story.is_authored() || !needs_stage(self.runs.session()),
             },
         };
         self.cluster.prefer_table(is_table);

@@ -7,7 +7,6 @@ mod sync;
 #[cfg(test)]
 mod tests;
 
-use replicarium_player::table;
 use replicarium_player::view::update::Retry;
 use yew::{Callback, NodeRef};
 
@@ -175,7 +174,7 @@ impl Lab {
     /// The table's caption could answer an exercise's open question.
     fn can_show_table(&self) -> bool {
         let is_allowed = !self.course.is_open() || (self.runs.is_attempt() && !self.course.hides_explanations());
-        is_allowed && table::has_room(&self.monitor.snapshot().live)
+        is_allowed && replicarium_table::has_room(&self.monitor.snapshot().live)
     }
 
     /// The view that is shown unless the space-time diagram is.

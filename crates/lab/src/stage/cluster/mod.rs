@@ -6,12 +6,13 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world;
-use replicarium_player::table::{self, FILES_LIMIT, Overview, SERVERS_LIMIT, UndoState};
+use replicarium_player::overview::Narrated as _;
 use replicarium_player::view::picture_of_table;
-use replicarium_player::view::table::{Offered, move_messages};
 use replicarium_session::Session;
 use replicarium_stage::export::{Drawing, Surroundings};
 use replicarium_stage::layout::Adjustments;
+use replicarium_table::view::overview::{Offered, move_messages};
+use replicarium_table::{FILES_LIMIT, Overview, SERVERS_LIMIT, UndoState};
 use yew::NodeRef;
 
 use super::arrangement::{self, Move};
@@ -117,7 +118,7 @@ impl ClusterView {
     /// Returns whether the table was shown.
     pub(crate) fn hide_table(&mut self, snapshot: &Snapshot, out: &mut Effects) -> bool {
         let was_shown = self.table.take().is_some();
-        if was_shown && self.prefers_table && !table::has_room(&snapshot.live) {
+        if was_shown && self.prefers_table && !replicarium_table::has_room(&snapshot.live) {
             out.info(format!(
                 "The table has room for {SERVERS_LIMIT} servers and {FILES_LIMIT} files, so here is the stage."
             ));

@@ -1,16 +1,16 @@
 //! The steps after the first failover, and all that services need.
 
 use replicarium_engine::world::{Command, EventKind};
+use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::backup::RestorePreview;
+use replicarium_table::grid::column::ServerState;
+use replicarium_table::grid::request::ADD_SERVER;
+use replicarium_table::grid::row::{Cell, CellState, FileRow, Flaw};
+use replicarium_table::monitor::Monitor;
+use replicarium_table::origin::given;
+use replicarium_table::verdicts::Verdicts;
 
 use super::{Guide, LaterSteps, Topic, is_settled, sample, stored, website, without_acks};
-use crate::advice::{Advice, Situation, Step};
-use crate::board::backup::RestorePreview;
-use crate::board::column::ServerState;
-use crate::board::monitor::Monitor;
-use crate::board::origin::given;
-use crate::board::request::ADD_SERVER;
-use crate::board::row::{Cell, CellState, Flaw, Row};
-use crate::verdicts::Verdicts;
 
 pub(crate) const STEPS: LaterSteps = LaterSteps {
     prompt,
@@ -24,8 +24,8 @@ pub(crate) const STEPS: LaterSteps = LaterSteps {
 fn is_done(guide: &Guide, now: &Situation<'_>) -> bool {
     match guide.topic {
         Topic::Repair => {
-            let is_full = now.board.limit(&ADD_SERVER).is_some()
-                && now.board.columns.iter().all(|column| column.state != ServerState::Killed);
+            let is_full = now.grid.limit(&ADD_SERVER).is_some()
+                && now.grid.columns.iter().all(|column| column.state != ServerState::Killed);
             (has_new_server(guide, now) || is_full) && stored(now).all(|row| is_settled(row, now))
         }
         Topic::Acks => guide.has_seen_problem && !now.has_requests(),
@@ -51,7 +51,7 @@ fn prompt(guide: &Guide, now: &Situation<'_>) -> Advice {
         Topic::Repair => now.saved_file().into_iter().fold(add_a_server(now), Advice::after_claim),
         Topic::Acks => with_sample(now, write_twice),
         Topic::Backups => now.restore_missing_file().unwrap_or_else(|| with_sample(now, make_a_mistake)),
-        Topic::Challenge if now.board.files().next().is_none() => sample::create(now),
+        Topic::Challenge if now.grid.files().next().is_none() => sample::create(now),
         Topic::Challenge => now.settle_loss().unwrap_or_else(|| {
             Advice::with_step("Make every file survive any two kills.", "Try every pair", Step::TryPairs)
         }),
@@ -60,7 +60,7 @@ fn prompt(guide: &Guide, now: &Situation<'_>) -> Advice {
 }
 
 fn add_a_server(now: &Situation<'_>) -> Advice {
-    let killed = now.board.columns.iter().filter(|column| column.state == ServerState::Killed);
+    let killed = now.grid.columns.iter().filter(|column| column.state == ServerState::Killed);
     match killed.collect::<Vec<_>>()[..] {
         [] => now.another_server("Which files does a new server get?"),
         [only] => now.another_server(&format!("Now replace {}.", only.id)),
@@ -68,7 +68,7 @@ fn add_a_server(now: &Situation<'_>) -> Advice {
     }
 }
 
-fn with_sample(now: &Situation<'_>, prompt: fn(&Row, &Situation<'_>) -> Advice) -> Advice {
+fn with_sample(now: &Situation<'_>, prompt: fn(&FileRow, &Situation<'_>) -> Advice) -> Advice {
     match sample::row(now) {
         Some(row) if is_settled(row, now) => prompt(row, now),
         Some(_) => Advice::default(),
@@ -76,7 +76,7 @@ fn with_sample(now: &Situation<'_>, prompt: fn(&Row, &Situation<'_>) -> Advice) 
     }
 }
 
-fn write_twice(sample: &Row, now: &Situation<'_>) -> Advice {
+fn write_twice(sample: &FileRow, now: &Situation<'_>) -> Advice {
     if !sample.has_replica() {
         return now.second_copy(sample);
     }
@@ -84,7 +84,7 @@ fn write_twice(sample: &Row, now: &Situation<'_>) -> Advice {
     Advice::with_step(text, "Write twice", Step::WriteTwice(sample.name.clone()))
 }
 
-fn make_a_mistake(sample: &Row, now: &Situation<'_>) -> Advice {
+fn make_a_mistake(sample: &FileRow, now: &Situation<'_>) -> Advice {
     // Without acks, a write ends before the copies have it.
     let is_stale = |cell: &Cell| matches!(cell.state, CellState::Copy { flaw: Some(Flaw::Stale), .. });
     if !now.is_at_rest && sample.cells.iter().any(is_stale) {
@@ -92,13 +92,13 @@ fn make_a_mistake(sample: &Row, now: &Situation<'_>) -> Advice {
     }
     let name = &sample.name;
     // With an older backup, the restore would also undo the visitor's own writes.
-    let is_backup_current = !RestorePreview::of(now.view, now.board, None).undoes_writes()
+    let is_backup_current = !RestorePreview::of(now.view, now.grid, None).undoes_writes()
         || matches!(given(now.session).next_back(), Some(Command::Backup { .. }));
     if sample.backup.is_some() && is_backup_current {
         let delete = Command::Delete { file: name.clone() };
         return Advice::offer("Now make a mistake.", format!("Delete {name}"), delete);
     }
-    let task = if now.board.backup_time.is_some() { " First bring the backup up to date." } else { "" };
+    let task = if now.grid.backup_time.is_some() { " First bring the backup up to date." } else { "" };
     let question = format!("Do replicas protect you from mistakes?{task}");
     now.before_backup().unwrap_or_else(|| Advice::with_step(question, "Back up", Step::BackUp))
 }

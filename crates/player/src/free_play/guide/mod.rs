@@ -13,17 +13,16 @@ use replicarium_engine::world::Command;
 use replicarium_engine::world::View;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
+use replicarium_stage::words::short_name;
+use replicarium_table::advice::{Advice, Situation};
+use replicarium_table::claim::writer::{is_writing_twice, promoted_for_file, receivers};
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::column::Column;
+use replicarium_table::grid::row::{FileRow, Status};
+use replicarium_table::monitor::Monitor;
+use replicarium_table::origin::is_website;
+use replicarium_table::verdicts::Verdicts;
 use serde::{Deserialize, Serialize};
-
-use crate::advice::{Advice, Situation};
-use crate::board::Board;
-use crate::board::caption::{is_writing_twice, promoted_for_file, receivers};
-use crate::board::column::Column;
-use crate::board::monitor::Monitor;
-use crate::board::origin::is_website;
-use crate::board::row::{Row, Status};
-use crate::story::short_name;
-use crate::verdicts::Verdicts;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Topic {
@@ -112,7 +111,7 @@ pub(crate) struct LaterSteps {
     /// The advice about services and settings, while no guide is shown.
     pub(super) advice: fn(&Situation<'_>) -> Option<Advice>,
     pub(super) update_verdicts: fn(&Verdicts, &Session, &View) -> Verdicts,
-    pub(super) monitor: fn(&Session, &Board, &Verdicts) -> Option<Monitor>,
+    pub(super) monitor: fn(&Session, &Grid, &Verdicts) -> Option<Monitor>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -152,12 +151,12 @@ impl Guide {
         self.since = self.since.min(now.session.given());
         self.has_seen_problem |= match self.topic {
             Topic::Website(step) => later.is_some_and(|later| (later.shows_problem)(step, now)),
-            _ => is_writing_twice(now.session, now.view) && now.board.columns.iter().any(|column| column.has_queue),
+            _ => is_writing_twice(now.session, now.view) && now.grid.columns.iter().any(|column| column.has_queue),
         };
         let is_done = match self.topic {
             // A visitor who has left no single copy need not destroy the cluster to see a loss.
             Topic::FirstLoss => {
-                now.board.files().any(|row| row.status == Status::Lost)
+                now.grid.files().any(|row| row.status == Status::Lost)
                     || least_copied(now).is_some_and(|row| row.placed.len() > 1 && row.has_replica())
             }
             Topic::Failover => self.has_failed_over(now),
@@ -196,7 +195,7 @@ impl Guide {
 
     /// None if the guide has nothing to say, so that the usual advice applies.
     pub(crate) fn prompt(&self, now: &Situation<'_>, later: Option<LaterSteps>) -> Option<Advice> {
-        if self.topic == Topic::Off || !now.board.columns.iter().any(Column::is_running) {
+        if self.topic == Topic::Off || !now.grid.columns.iter().any(Column::is_running) {
             return None;
         }
         if !now.has_staying_server() {
@@ -215,24 +214,24 @@ impl Guide {
 
 /// A failover ends when its badge has arrived.
 fn is_failing_over(now: &Situation<'_>) -> bool {
-    now.board.failovers.iter().any(|failover| failover.successor().is_none() || failover.is_badge_moving(now.view.now))
+    now.grid.failovers.iter().any(|failover| failover.successor().is_none() || failover.is_badge_moving(now.view.now))
 }
 
 /// The files that some server has.
-fn stored<'a>(now: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a Row> {
-    now.board.rows.iter().map(AsRef::as_ref).filter(|row| row.exists() && row.contents().next().is_some())
+fn stored<'a>(now: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a FileRow> {
+    now.grid.rows.iter().map(AsRef::as_ref).filter(|row| row.exists() && row.contents().next().is_some())
 }
 
-fn least_copied<'a>(now: &Situation<'a>) -> Option<&'a Row> {
+fn least_copied<'a>(now: &Situation<'a>) -> Option<&'a FileRow> {
     stored(now).rev().filter(|row| !row.is_outdated()).min_by_key(|row| row.placed.len())
 }
 
 /// Whether a file's servers won't change by themselves, so that an offer about them will stay.
-fn is_settled(row: &Row, now: &Situation<'_>) -> bool {
+fn is_settled(row: &FileRow, now: &Situation<'_>) -> bool {
     // The cluster waits a while for a killed server, before it gives that place to a free one.
     let awaits_replacement = row.places < row.placed.len() && row.free_servers().next().is_some();
     let keeps_primary = row.primary.is_some_and(|primary| now.is_at_rest || row.placed.contains(&primary));
-    keeps_primary && !awaits_replacement && receivers(row, now.board).is_empty()
+    keeps_primary && !awaits_replacement && receivers(row, now.grid).is_empty()
 }
 
 fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {

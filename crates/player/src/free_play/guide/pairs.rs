@@ -4,19 +4,18 @@ use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::{Command, World};
 use replicarium_session::Session;
-
-use crate::board::Board;
-use crate::board::column::ServerState;
-use crate::board::row::Row;
-use crate::board::trial::Trial;
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::column::ServerState;
+use replicarium_table::grid::row::FileRow;
+use replicarium_table::trial::Trial;
 
 /// Long enough for a failover, or for a repair.
 const TRIAL_TIME: Span = Span::from_millis(1_000);
 
 /// The cluster has to be at rest, or a copy that is about to be dropped would pass.
 pub(crate) fn try_all(session: &Session) -> Vec<Trial> {
-    let board = Board::now(session);
-    let alive = board.columns.iter().filter(|column| column.state != ServerState::Killed);
+    let grid = Grid::now(session);
+    let alive = grid.columns.iter().filter(|column| column.state != ServerState::Killed);
     let servers: Vec<ServerId> = alive.map(|column| column.id).collect();
     let mut pairs = Vec::new();
     for (index, first) in servers.iter().enumerate() {
@@ -26,10 +25,10 @@ pub(crate) fn try_all(session: &Session) -> Vec<Trial> {
         pairs.push(servers);
     }
     // The newest servers hold the fewest files, so the harmless pairs tend to come first.
-    pairs.into_iter().rev().map(|killed| try_one(session.copy_of_world(), &board, killed)).collect()
+    pairs.into_iter().rev().map(|killed| try_one(session.copy_of_world(), &grid, killed)).collect()
 }
 
-fn try_one(mut world: World, board: &Board, killed: Vec<ServerId>) -> Trial {
+fn try_one(mut world: World, grid: &Grid, killed: Vec<ServerId>) -> Trial {
     for server in killed.iter().copied() {
         // The first kill may end the removal of the second server, which is then gone too.
         world.apply(Command::Kill { server }).ok();
@@ -37,11 +36,11 @@ fn try_one(mut world: World, board: &Board, killed: Vec<ServerId>) -> Trial {
     // A failover can still discard a copy.
     let mut later = world.clone();
     later.advance(world.now() + TRIAL_TIME);
-    let has = |world: &World, row: &Row| {
+    let has = |world: &World, row: &FileRow| {
         world.ledger_row(row.file).copies.iter().any(|(_, health)| *health == CopyHealth::Fresh)
     };
     let mut trial = Trial { killed, ..Trial::default() };
-    for row in board.files() {
+    for row in grid.files() {
         let survives = row.exists() && has(&world, row) && has(&later, row);
         if survives { &mut trial.surviving } else { &mut trial.lost }.push(row.name.clone());
     }

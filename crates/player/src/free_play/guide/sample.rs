@@ -2,16 +2,15 @@
 
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Placement};
-
-use crate::advice::{Advice, Situation};
-use crate::board::origin::given;
-use crate::board::row::{Row, SAMPLE_TEXT, Status};
+use replicarium_table::advice::{Advice, Situation};
+use replicarium_table::grid::row::{FileRow, SAMPLE_TEXT, Status};
+use replicarium_table::origin::given;
 
 const LATER_TEXTS: [&str; 2] = ["Meet at 8\n", "Meet at 9\n"];
 
 /// The front page opens with the first. The others take its place once the visitor has changed or lost it.
 fn names(now: &Situation<'_>) -> impl Iterator<Item = String> + use<> {
-    let numbered = (2..=now.board.rows.len()).map(|number| format!("sample-{number}.txt"));
+    let numbered = (2..=now.grid.rows.len()).map(|number| format!("sample-{number}.txt"));
     ["notes.txt", "sample.txt"].map(str::to_owned).into_iter().chain(numbered)
 }
 
@@ -24,7 +23,7 @@ pub(crate) fn two_writes(file: &str) -> [Command; 2] {
 }
 
 /// A write that changes the sample's text.
-pub(super) fn change(row: &Row) -> Command {
+pub(super) fn change(row: &FileRow) -> Command {
     let [first, second] = LATER_TEXTS;
     let has_first = row.contents().any(|content| content.bytes() == first.as_bytes());
     write(&row.name, if has_first { second } else { first }, Placement::EveryServer)
@@ -35,11 +34,11 @@ pub(crate) fn is_sample_text(content: &Content) -> bool {
 }
 
 /// The sample, if the cluster has one.
-pub(super) fn row<'a>(now: &Situation<'a>) -> Option<&'a Row> {
-    let is_visitors = |row: &Row| {
+pub(super) fn row<'a>(now: &Situation<'a>) -> Option<&'a FileRow> {
+    let is_visitors = |row: &FileRow| {
         given(now.session).any(|command| matches!(command, Command::Write { file, content, .. } if *file == row.name && !is_sample_text(content)))
     };
-    let mut rows = names(now).filter_map(|name| now.board.row(&name));
+    let mut rows = names(now).filter_map(|name| now.grid.row(&name));
     rows.find(|row| {
         row.exists() && !matches!(row.status, Status::WriteLost | Status::NotAcknowledged) && !is_visitors(row)
     })
@@ -47,10 +46,10 @@ pub(super) fn row<'a>(now: &Situation<'a>) -> Option<&'a Row> {
 
 /// Offers to write a new sample.
 pub(super) fn create(now: &Situation<'_>) -> Advice {
-    let name = names(now).find(|name| now.board.row(name).is_none()).unwrap_or_default();
+    let name = names(now).find(|name| now.grid.row(name).is_none()).unwrap_or_default();
     let command = write(&name, SAMPLE_TEXT, Placement::EveryServer.adjustable());
     let reason = "This step needs a sample file.";
-    match now.board.limit(&command) {
+    match now.grid.limit(&command) {
         Some(limit) => Advice::hint(format!("{reason} {limit}")),
         None => Advice::offer(reason, format!("Write {name}"), command),
     }

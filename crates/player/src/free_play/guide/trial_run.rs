@@ -1,9 +1,9 @@
 //! Plays the last step's trials on the table, one after the other, until one would lose a file.
 
-use crate::advice::{Advice, Situation, Step};
-use crate::board::claim::{Claim, ClusterFact};
-use crate::board::request::ADD_SERVER;
-use crate::board::trial::{ShownTrials, Trial};
+use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::claim::{ClusterFact, TableClaim};
+use replicarium_table::grid::request::ADD_SERVER;
+use replicarium_table::trial::{ShownTrials, Trial};
 
 const TRIAL_MS: f64 = 1_500.0;
 /// Each trial is shown for this share of the time of the one before, so that a large cluster ends soon too.
@@ -51,8 +51,8 @@ impl TrialRun {
         ShownTrials { passed: self.trials[..self.passed].to_vec(), current, attack: Vec::new() }
     }
 
-    pub(crate) fn claim(&self) -> Claim {
-        Claim::Cluster(match self.failure() {
+    pub(crate) fn claim(&self) -> TableClaim {
+        TableClaim::Cluster(match self.failure() {
             Some(trial) => ClusterFact::WouldLose(trial.clone()),
             None if self.has_passed() => ClusterFact::SurvivesAnyPair,
             None => ClusterFact::TryingPairs,
@@ -62,7 +62,7 @@ impl TrialRun {
     /// None once every trial has passed. The advice points at the cure, and leaves it to the visitor.
     pub(crate) fn advice(&self, now: &Situation<'_>) -> Option<Advice> {
         let Some(trial) = self.failure() else { return self.is_playing().then(Advice::default) };
-        let cure = now.second_copy(now.board.row(&trial.lost[0])?);
+        let cure = now.second_copy(now.grid.row(&trial.lost[0])?);
         Some(Advice {
             meant: cure.meant.filter(|command| *command != ADD_SERVER),
             ..Advice::with_step(cure.text, "Try again", Step::TryPairs)

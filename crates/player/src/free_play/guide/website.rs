@@ -4,18 +4,18 @@ use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, CopyCount, ServiceOption};
+use replicarium_stage::words::short_name;
+use replicarium_table::advice::service::{NOT_TRIED, send_visitors, share_load};
+use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::claim::service::ServiceFact;
+use replicarium_table::grid::row::FileRow;
+use replicarium_table::grid::service::{InstanceState, Service};
+use replicarium_table::monitor::Monitor;
+use replicarium_table::origin::given;
+use replicarium_table::verdicts::Verdict;
+use replicarium_table::website::MANY;
 
 use super::{Guide, WebsiteStep, is_settled, sample};
-use crate::advice::service::{NOT_TRIED, send_visitors, share_load};
-use crate::advice::{Advice, Situation, Step};
-use crate::board::monitor::Monitor;
-use crate::board::origin::given;
-use crate::board::row::Row;
-use crate::board::service::{InstanceState, Service};
-use crate::board::service_claim::ServiceFact;
-use crate::story::short_name;
-use crate::verdicts::Verdict;
-use crate::website::MANY;
 
 /// The visitors feel a kill or a write within this time.
 const EFFECT: Span = Span::from_millis(400);
@@ -76,7 +76,7 @@ pub(super) fn is_done(step: WebsiteStep, guide: &Guide, now: &Situation<'_>) -> 
 
 pub(super) fn prompt(step: WebsiteStep, guide: &Guide, now: &Situation<'_>) -> Advice {
     let Some(website) = Website::of(now) else {
-        let add = now.board.new_website().map(|add| Advice::offer("This guide needs a website.", "Add a website", add));
+        let add = now.grid.new_website().map(|add| Advice::offer("This guide needs a website.", "Add a website", add));
         return add.unwrap_or_default();
     };
     if let Some(advice) =
@@ -106,13 +106,13 @@ fn ends_with_two_writes(now: &Situation<'_>) -> bool {
 
 impl<'a> Website<'a> {
     fn of(now: &'a Situation<'a>) -> Option<Self> {
-        let service = now.board.shown_service()?;
+        let service = now.grid.shown_service()?;
         let monitor = now.monitor?;
         Some(Self { now, service, monitor, verdict: now.verdict(service)? })
     }
 
-    fn file(&self) -> Option<&'a Row> {
-        self.now.board.row(self.service.reads.as_ref()?)
+    fn file(&self) -> Option<&'a FileRow> {
+        self.now.grid.row(self.service.reads.as_ref()?)
     }
 
     fn last_kill(&self) -> Option<ServerId> {
@@ -143,7 +143,7 @@ impl<'a> Website<'a> {
     /// Offers to kill an active instance, if possible one that takes no primary with it.
     fn kill(&self, text: &str) -> Advice {
         let active = self.service.servers(InstanceState::Active);
-        let server = active.into_iter().rev().min_by_key(|server| self.now.board.leads_a_file(*server));
+        let server = active.into_iter().rev().min_by_key(|server| self.now.grid.leads_a_file(*server));
         server.map(|server| Advice::offer(text, format!("Kill {server}"), Command::Kill { server })).unwrap_or_default()
     }
 
@@ -249,7 +249,7 @@ impl<'a> Website<'a> {
         if row.wanted == Some(CopyCount::Exactly(1)) {
             return Advice::default();
         }
-        if let Some(rule) = self.now.board.write_rules.iter().flat_map(|rules| &rules.changed).next() {
+        if let Some(rule) = self.now.grid.write_rules.iter().flat_map(|rules| &rules.changed).next() {
             let text = format!("This step doesn't go with the rule “{}”.", rule.label);
             return Advice::offer(text, "Drop the rule", rule.reset.clone());
         }

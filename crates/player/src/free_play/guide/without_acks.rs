@@ -1,19 +1,19 @@
 //! Shows what it costs that writes don't wait for acks.
 
 use replicarium_engine::world::Command;
+use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::claim::{FileFact, TableClaim};
+use replicarium_table::grid::row::FileRow;
+use replicarium_table::grid::write_rules::is_toggle;
+use replicarium_table::origin::given;
+use replicarium_table::time::AFTER_ACTION;
 
 use super::sample;
-use crate::advice::{Advice, Situation, Step};
-use crate::board::claim::{Claim, FileFact};
-use crate::board::origin::given;
-use crate::board::row::Row;
-use crate::board::write_rules::is_toggle;
-use crate::timeline::AFTER_ACTION;
 
 /// An update that has left the primary survives its kill. So the advice makes a second one wait behind the first.
 pub(super) fn advice(now: &Situation<'_>) -> Option<Advice> {
-    now.board.write_rules.as_ref().filter(|rules| !rules.waits_for_acks)?;
-    if let Some(advice) = now.board.files().find_map(|row| kill_before_update(row, now)) {
+    now.grid.write_rules.as_ref().filter(|rules| !rules.waits_for_acks)?;
+    if let Some(advice) = now.grid.files().find_map(|row| kill_before_update(row, now)) {
         return Some(advice);
     }
     let row = sample::row(now).filter(|row| row.has_replica())?;
@@ -21,7 +21,7 @@ pub(super) fn advice(now: &Situation<'_>) -> Option<Advice> {
     has_just_switched.then(|| Advice::with_step("", "Write twice", Step::WriteTwice(row.name.clone())))
 }
 
-fn kill_before_update(row: &Row, now: &Situation<'_>) -> Option<Advice> {
+fn kill_before_update(row: &FileRow, now: &Situation<'_>) -> Option<Advice> {
     let server = row.primary.filter(|primary| row.holders == [*primary] && row.contents().count() > 1)?;
     if now.has_requests() || now.is_at_rest || now.session.world().lost_write(row.file).is_some() {
         return None;
@@ -32,6 +32,6 @@ fn kill_before_update(row: &Row, now: &Situation<'_>) -> Option<Advice> {
     trial.lost_write(row.file)?;
     let kill =
         Advice::offer("The replicas still lack the last write.", format!("Kill {server}"), Command::Kill { server });
-    let only_there = Claim::File(row.name.clone(), FileFact::StoredOn(vec![server]));
+    let only_there = TableClaim::File(row.name.clone(), FileFact::StoredOn(vec![server]));
     Some(Advice { is_fleeting: true, claims: vec![only_there], ..kill })
 }

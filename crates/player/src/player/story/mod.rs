@@ -12,6 +12,10 @@ use replicarium_engine::sim::{Content, Span};
 use replicarium_scenario::{Scenario, ScenarioError};
 use replicarium_session::Session;
 use replicarium_stage::scene::Topology;
+use replicarium_table::Table;
+use replicarium_table::opening::refusal;
+use replicarium_table::opening::with_settings;
+use replicarium_table::origin::has_visitors_backup;
 
 use self::own_files::OwnWrite;
 use self::report::Drawn;
@@ -21,13 +25,11 @@ use super::effect::Report;
 use super::message::{Message, Move, RunMessage, StoryMessage};
 use super::response::{Outcome, Response};
 use super::task::Task;
-use crate::action::{Action, new_file, refusal};
-use crate::board::origin::has_visitors_backup;
+use crate::action::{Action, new_file};
 use crate::history::Judge;
 use crate::run::Run;
 use crate::settings::{self, Selector};
 use crate::source::{Source, varied};
-use crate::table::{self, Table};
 use crate::walkthrough::Walkthrough;
 
 pub(crate) type MakeTable = fn(&Run) -> Table;
@@ -105,7 +107,7 @@ impl Story {
     }
 
     pub(super) fn fits_table(&self) -> bool {
-        table::has_room(self.run.view())
+        replicarium_table::has_room(self.run.view())
     }
 
     pub(super) fn update_run(&mut self, message: RunMessage, context: &mut Context) -> Outcome {
@@ -186,7 +188,7 @@ impl Story {
             StoryMessage::Vary(number) => return self.vary(number, context),
             StoryMessage::Set(values) => {
                 context.report(Report::Action("settings", None));
-                return self.replay_as(|scenario| settings::with(scenario, &values));
+                return self.replay_as(|scenario| with_settings(scenario, &values));
             }
             StoryMessage::WriteTwice => {
                 let file = new_file(self.run.view());

@@ -1,6 +1,7 @@
 //! What the visitor has written in a story, and which messages would discard it.
 
 use replicarium_engine::world::{Command, FileRequest};
+use replicarium_stage::words::short_name;
 
 use super::Story;
 use crate::action::Action;
@@ -8,7 +9,6 @@ use crate::player::context::Context;
 use crate::player::effect::{Effect, StoryRun};
 use crate::player::message::{Message, Move, RunMessage, SearchMessage, StoryMessage};
 use crate::source;
-use crate::story::short_name;
 
 /// A write of the visitor's own text or file. A figure's *Write* sends a sample text, which is no loss.
 pub(super) struct OwnWrite {

@@ -1,11 +1,12 @@
 //! Finds out what has changed in a story, to draw it again and to tell the player's owner.
 
+use replicarium_table::caption::Caption;
+
 use super::{MakeTable, Story};
 use crate::advice::stage::{Suggestion, suggest};
 use crate::player::context::Context;
 use crate::player::effect::{Effect, Report};
 use crate::run::Shown;
-use crate::story::Caption;
 use crate::walkthrough::Walkthrough;
 
 /// What was drawn last, apart from messages and the playhead.

@@ -2,12 +2,12 @@
 
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
+use replicarium_table::grid::request::Request;
+use replicarium_table::trial::Trial;
 
 use super::visitor::Visitor;
 use super::{S1, S2, S3};
 use crate::action::Action;
-use crate::board::request::Request;
-use crate::board::trial::Trial;
 use crate::player::dialog::Dialog;
 use crate::player::message::{FreePlayMessage, Message, RunMessage, SearchMessage};
 
@@ -83,7 +83,11 @@ fn a_write_without_an_ack_is_not_said_to_fail_if_a_server_keeps_it() {
     assert!(visitor.caption().ends_with("Its write gets no ack, but S4 keeps it."), "{}", visitor.caption());
     visitor.give(Command::Kill { server: S2 });
     visitor.wait();
-    assert_eq!(visitor.row("draft.txt").cells[1].state, crate::board::row::CellState::Empty, "S2 never had it");
+    assert_eq!(
+        visitor.row("draft.txt").cells[1].state,
+        replicarium_table::grid::row::CellState::Empty,
+        "S2 never had it"
+    );
 }
 
 #[test]

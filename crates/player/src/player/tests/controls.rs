@@ -2,11 +2,11 @@
 
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::request::Request;
 
 use super::visitor::Visitor;
 use crate::action::Action;
-use crate::board::Board;
-use crate::board::request::Request;
 use crate::player::dialog::Dialog;
 use crate::player::free_play::{attack_controls, toolbar};
 use crate::player::message::{Control, FreePlayMessage, Message, RunMessage, Upload};
@@ -29,13 +29,13 @@ fn give(id: &'static str, command: Command) -> Control {
 
 pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     let player = &visitor.player;
-    let board = &player.mode().table().expect("the front page shows a table").board;
+    let grid = &player.mode().table().expect("the front page shows a table").grid;
     if let Some(dialog) = player.dialog() {
-        let mut controls = of_dialog(dialog, board, entry);
+        let mut controls = of_dialog(dialog, grid, entry);
         controls.push(control("close", Message::Close));
         return controls;
     }
-    let mut controls: Vec<Control> = board.requests().into_iter().map(of_table).collect();
+    let mut controls: Vec<Control> = grid.requests().into_iter().map(of_table).collect();
     let upload = Upload { name: entry.name.clone(), content: entry.content.clone(), notice: None };
     controls.push(control("picture", RunMessage::Uploaded(upload)));
     controls.extend(player.mode().can_undo().then(|| control("undo", RunMessage::Undo)));
@@ -46,8 +46,7 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     controls.extend(offer.map(|offer| Control::new("offer", &offer.label, FreePlayMessage::Follow(offer.step))));
     controls.extend(visitor.topic().number().map(|_| control("guide-skip", FreePlayMessage::SkipGuide)));
     controls.extend(
-        board
-            .rows
+        grid.rows
             .iter()
             .filter(|row| row.backup.is_some())
             .map(|row| control("backup", Message::PreviewRestore(Some(row.file)))),
@@ -75,13 +74,13 @@ fn of_table(request: Request) -> Control {
     Control::new(id, &format!("{request:?}"), Message::Request(request))
 }
 
-fn of_dialog(dialog: &Dialog, board: &Board, entry: &Entry) -> Vec<Control> {
+fn of_dialog(dialog: &Dialog, grid: &Grid, entry: &Entry) -> Vec<Control> {
     let write =
         |name: &str| control("file-write", RunMessage::Act(Action::WriteFile(name.to_owned(), entry.content.clone())));
     match dialog {
         Dialog::NewFile => vec![write(&entry.name)],
         Dialog::Copy(server, file) => {
-            let row = board.rows.iter().find(|row| row.file == *file).expect("the file has a row");
+            let row = grid.rows.iter().find(|row| row.file == *file).expect("the file has a row");
             let mut controls = vec![
                 write(&row.name),
                 control("file-read", RunMessage::Act(Action::ReadFile(row.name.clone()))),
@@ -91,7 +90,7 @@ fn of_dialog(dialog: &Dialog, board: &Board, entry: &Entry) -> Vec<Control> {
             controls
         }
         Dialog::Menu(server) => {
-            let menu = board.column(*server).expect("the server has a column").menu();
+            let menu = grid.column(*server).expect("the server has a column").menu();
             menu.into_iter().filter_map(|item| Some(give(item.label, item.command?))).collect()
         }
         Dialog::Sheet(sheet) => sheet.controls(),

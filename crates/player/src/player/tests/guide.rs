@@ -2,12 +2,12 @@
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{Command, Direction};
+use replicarium_table::grid::request::ADD_SERVER;
+use replicarium_table::trial::Trial;
 
 use super::judge::check_page;
 use super::visitor::Visitor;
 use super::{S1, S2, S3, S4};
-use crate::board::request::ADD_SERVER;
-use crate::board::trial::Trial;
 use crate::free_play::guide::{Topic, pairs};
 use crate::player::message::Message;
 
@@ -74,9 +74,9 @@ fn the_last_test_leaves_out_a_server_that_only_the_picture_still_has() {
     visitor.wait();
     visitor.give(Command::RemoveServer { server: ServerId(5) });
     visitor.wait_until(|visitor| visitor.session().world().servers().count() == 4);
-    assert_eq!(visitor.board().columns.len(), 5);
+    assert_eq!(visitor.grid().columns.len(), 5);
     visitor.press_offer("Try every pair");
-    assert_eq!(visitor.board().columns.len(), 4);
+    assert_eq!(visitor.grid().columns.len(), 4);
     assert_eq!(visitor.free_play().picture().table.trials.current.as_ref().unwrap().killed, [S3, S4]);
 }
 

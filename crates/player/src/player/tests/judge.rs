@@ -6,19 +6,19 @@ use replicarium_engine::world::{
     Command, CopyView, EventKind, MessageKind, OperationKind, OutcomeView, ServerStatus, ServerView, View,
 };
 use replicarium_session::{Session, Subject};
+use replicarium_table::Table;
+use replicarium_table::claim::{ClusterFact, Fate, FileFact, RequestFact, ServerFact, TableClaim, WritePhase};
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::row::CellState;
+use replicarium_table::payload::Payload;
+use replicarium_table::transfer::Place;
+use replicarium_table::trial::Trial;
 
 use super::judge_services::{check_rows, holds_of_attack};
 use super::visitor::Visitor;
 use super::{S1, S2, S3};
-use crate::board::Board;
-use crate::board::claim::{Claim, ClusterFact, Fate, FileFact, RequestFact, ServerFact, WritePhase};
-use crate::board::payload::Payload;
-use crate::board::row::CellState;
-use crate::board::transfer::Place;
-use crate::board::trial::Trial;
 use crate::free_play::Picture;
 use crate::free_play::guide::Topic;
-use crate::table::Table;
 
 /// Checks the picture of free play. One that is behind the world was checked when it appeared.
 pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
@@ -33,7 +33,7 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
     }
     if free_play.shows_attack() {
         for claim in &picture.claims {
-            if let (Claim::Attack(fact), Some(attack)) = (claim, free_play.shown_attack())
+            if let (TableClaim::Attack(fact), Some(attack)) = (claim, free_play.shown_attack())
                 && !holds_of_attack(session, attack, fact)
             {
                 return Err(format!("this is false: {}", claim.sentence()));
@@ -42,7 +42,7 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
         return judge.check_attack(picture);
     }
     check_rows(session, &picture.table)?;
-    judge.check_table(&picture.table.board)?;
+    judge.check_table(&picture.table.grid)?;
     judge.check_reassurances(&picture.table)?;
     if picture.topic == Topic::Finished && !session.is_followed_by_commands() {
         judge.check_congratulation()?;
@@ -157,16 +157,16 @@ impl<'a> Judge<'a> {
         events.iter().any(|event| is_wanted(&event.kind))
     }
 
-    fn holds(&self, claim: &Claim) -> bool {
+    fn holds(&self, claim: &TableClaim) -> bool {
         match claim {
-            Claim::Server(server, fact) => self.of_server(*server, fact),
-            Claim::File(name, fact) => self.of_file(name, fact),
-            Claim::Files(names, fate) => names.iter().all(|name| self.has_fate(name, *fate)),
-            Claim::Request(name, kind, fact) => self.of_request(name, *kind, fact),
-            Claim::Cluster(fact) => self.of_cluster(fact),
-            Claim::OfService(name, fact) => super::judge_services::holds(self.session, name, fact),
+            TableClaim::Server(server, fact) => self.of_server(*server, fact),
+            TableClaim::File(name, fact) => self.of_file(name, fact),
+            TableClaim::Files(names, fate) => names.iter().all(|name| self.has_fate(name, *fate)),
+            TableClaim::Request(name, kind, fact) => self.of_request(name, *kind, fact),
+            TableClaim::Cluster(fact) => self.of_cluster(fact),
+            TableClaim::OfService(name, fact) => super::judge_services::holds(self.session, name, fact),
             // They are about a copy of the world.
-            Claim::Attack(_) => true,
+            TableClaim::Attack(_) => true,
         }
     }
 
@@ -326,11 +326,11 @@ impl<'a> Judge<'a> {
     }
 
     /// Each cell shows what its server has, and each file that one failure could lose is named below the table.
-    fn check_table(&self, board: &Board) -> Result<(), String> {
-        if !board.columns.iter().map(|column| column.id).eq(self.session.world().servers()) {
+    fn check_table(&self, grid: &Grid) -> Result<(), String> {
+        if !grid.columns.iter().map(|column| column.id).eq(self.session.world().servers()) {
             return Err("the columns are not the servers".to_owned());
         }
-        for row in board.shown_rows() {
+        for row in grid.shown_rows() {
             for (cell, server) in row.cells.iter().zip(&self.view.servers) {
                 let copy = copy_on(server, &row.name);
                 let is_right = match &cell.state {
@@ -342,11 +342,11 @@ impl<'a> Judge<'a> {
                 }
             }
         }
-        let is_seeking = board.failovers.iter().any(|failover| failover.successor().is_none());
-        if is_seeking && board.columns.iter().any(|column| column.is_running() && board.is_primary(column.id)) {
+        let is_seeking = grid.failovers.iter().any(|failover| failover.successor().is_none());
+        if is_seeking && grid.columns.iter().any(|column| column.is_running() && grid.is_primary(column.id)) {
             return Err("a server has the badge while a new primary is sought".to_owned());
         }
-        let warnings = board.warnings();
+        let warnings = grid.warnings();
         let mut exposed = self.files().filter(|name| self.current(name).len() < 2 && !self.may_be_deleted(name));
         exposed
             .find(|name| !warnings.contains(name))
@@ -360,7 +360,7 @@ impl<'a> Judge<'a> {
         if let Some(server) = struck.find(|server| self.status(**server).is_none()) {
             return Err(format!("the attack strikes {server}, which isn't there"));
         }
-        for row in picture.table.board.files() {
+        for row in picture.table.grid.files() {
             let is_left = row
                 .cells
                 .iter()
@@ -389,7 +389,7 @@ impl<'a> Judge<'a> {
 
     /// Checks each "survives", "would survive", filled slot and file that enters or leaves the backup.
     fn check_reassurances(&self, table: &Table) -> Result<(), String> {
-        for row in table.board.files() {
+        for row in table.grid.files() {
             if row.has_survived && self.usable(&row.name).len() < row.holders.len() {
                 return Err(format!("this is false of {}: {}", row.name, row.verdict()));
             }
@@ -434,19 +434,19 @@ fn the_judge_notices_false_claims() {
     let draft = || "draft.txt".to_owned();
     let notes = || "notes.txt".to_owned();
     for claim in [
-        Claim::File(draft(), FileFact::StoredOn(vec![S1, S2])),
-        Claim::File(notes(), FileFact::StoredOn(vec![S1, S2])),
-        Claim::File(notes(), FileFact::OnlyOn(S1)),
-        Claim::File(draft(), FileFact::Copying { from: S2, to: vec![S3] }),
-        Claim::Files(vec![notes()], Fate::Lost),
-        Claim::Files(vec![notes()], Fate::WriteLost),
-        Claim::Files(vec![draft()], Fate::Unavailable),
-        Claim::Server(S1, ServerFact::Killed),
-        Claim::Server(S2, ServerFact::Leads(vec![notes()])),
-        Claim::Request(notes(), OperationKind::Write, RequestFact::TimedOut),
-        Claim::Cluster(ClusterFact::SafeFiles { safe: 2, total: 2 }),
-        Claim::Cluster(ClusterFact::Electing),
-        Claim::Cluster(ClusterFact::Restored(None)),
+        TableClaim::File(draft(), FileFact::StoredOn(vec![S1, S2])),
+        TableClaim::File(notes(), FileFact::StoredOn(vec![S1, S2])),
+        TableClaim::File(notes(), FileFact::OnlyOn(S1)),
+        TableClaim::File(draft(), FileFact::Copying { from: S2, to: vec![S3] }),
+        TableClaim::Files(vec![notes()], Fate::Lost),
+        TableClaim::Files(vec![notes()], Fate::WriteLost),
+        TableClaim::Files(vec![draft()], Fate::Unavailable),
+        TableClaim::Server(S1, ServerFact::Killed),
+        TableClaim::Server(S2, ServerFact::Leads(vec![notes()])),
+        TableClaim::Request(notes(), OperationKind::Write, RequestFact::TimedOut),
+        TableClaim::Cluster(ClusterFact::SafeFiles { safe: 2, total: 2 }),
+        TableClaim::Cluster(ClusterFact::Electing),
+        TableClaim::Cluster(ClusterFact::Restored(None)),
     ] {
         assert!(!judge.holds(&claim), "{claim:?}");
     }

@@ -6,13 +6,13 @@ use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, Duty};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
+use replicarium_table::Table;
+use replicarium_table::claim::AttackFact;
+use replicarium_table::claim::service::ServiceFact;
+use replicarium_table::trial::Stoppage;
+use replicarium_table::website::FEW;
 
-use crate::board::claim::AttackFact;
-use crate::board::service_claim::ServiceFact;
-use crate::board::trial::Stoppage;
 use crate::search::attack::Attack;
-use crate::table::Table;
-use crate::website::FEW;
 
 pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
     let view = session.view();
@@ -109,12 +109,12 @@ pub(super) fn calls_after(session: &Session, name: &str, commands: &[TimedComman
 
 /// A marked server's kill makes calls fail. The kill of any other stops nothing, and overloads no service that copes.
 pub(super) fn check_marks(session: &Session, table: &Table) -> Result<(), String> {
-    let Some((service, monitor)) = table.board.shown_service().zip(table.monitor.as_ref()) else { return Ok(()) };
+    let Some((service, monitor)) = table.grid.shown_service().zip(table.monitor.as_ref()) else { return Ok(()) };
     let verdict = monitor.verdicts.get(&service.name).ok_or("the service has no verdict")?;
     if verdict.is_down() {
         return Ok(());
     }
-    for column in table.board.columns.iter().filter(|column| column.is_running()) {
+    for column in table.grid.columns.iter().filter(|column| column.is_running()) {
         let mark = monitor.mark(column.id).map(|mark| mark.trouble.verdict);
         let kill = TimedCommand { at: Time::ZERO, command: Command::Kill { server: column.id } };
         let calls = calls_after(session, &service.name, &[kill]);

@@ -3,11 +3,11 @@
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::{Command, OutcomeView, View};
 use replicarium_session::Session;
+use replicarium_table::advice::Step;
+use replicarium_table::grid::request::Request;
 
 use super::visitor::Visitor;
 use crate::action::Action;
-use crate::advice::Step;
-use crate::board::request::Request;
 use crate::player::dialog::Sheet;
 use crate::player::message::{FreePlayMessage, Message, RunMessage};
 

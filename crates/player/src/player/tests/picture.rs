@@ -5,20 +5,21 @@ use std::fmt::Debug;
 
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Placement};
+use replicarium_table::acks::Update;
+use replicarium_table::grid::failover::FailoverPhase;
+use replicarium_table::grid::row::{CellState, Flaw};
+use replicarium_table::payload::Payload;
+use replicarium_table::transfer::{Place, Transfer};
+use replicarium_table::{Overview, Table};
 
 use super::judge::check_page;
 use super::visitor::{FRAME_MS, Visitor};
 use super::{S1, S2, S3, S4};
 use crate::action::Action;
-use crate::board::acks::Update;
-use crate::board::failover::Phase;
-use crate::board::payload::Payload;
-use crate::board::row::{CellState, Flaw};
-use crate::board::transfer::{Place, Transfer};
 use crate::free_play::Picture;
 use crate::free_play::guide::Topic;
+use crate::overview::Narrated as _;
 use crate::player::message::{FreePlayMessage, RunMessage};
-use crate::table::{Overview, Table};
 
 /// Plays to the end, and returns each different thing that `look` has seen, in order.
 fn watch<T: PartialEq + Debug>(visitor: &mut Visitor, look: impl Fn(&Visitor) -> Vec<T>) -> Vec<T> {
@@ -98,15 +99,15 @@ fn the_badge_moves_only_after_the_silence_is_noticed_and_any_table_of_that_momen
     let mut visitor = Visitor::after_opening();
     visitor.give(Command::Kill { server: S1 });
     let seen = watch(&mut visitor, |visitor| {
-        let Table { board, transfers, .. } = table(visitor);
+        let Table { grid, transfers, .. } = table(visitor);
         if !visitor.free_play().is_picture_behind() {
-            assert_eq!(Overview::of(visitor.session()).table.board.failovers, board.failovers);
+            assert_eq!(Overview::of(visitor.session()).table.grid.failovers, grid.failovers);
         }
-        let state = match (board.failovers[0].phase, transfers.iter().any(Transfer::is_badge)) {
-            (Phase::Silent, false) => "silent",
-            (Phase::Noticed, false) => "noticed",
-            (Phase::TakenOver { by: S2, .. }, true) => "moving",
-            (Phase::TakenOver { by: S2, .. }, false) => "arrived",
+        let state = match (grid.failovers[0].phase, transfers.iter().any(Transfer::is_badge)) {
+            (FailoverPhase::Silent, false) => "silent",
+            (FailoverPhase::Noticed, false) => "noticed",
+            (FailoverPhase::TakenOver { by: S2, .. }, true) => "moving",
+            (FailoverPhase::TakenOver { by: S2, .. }, false) => "arrived",
             other => panic!("{other:?}"),
         };
         vec![state]
@@ -168,7 +169,7 @@ fn a_screen_reader_hears_each_result_once_and_then_what_to_do() {
 #[test]
 fn a_killed_server_becomes_narrow_only_when_another_is_added() {
     let narrow = |visitor: &Visitor| -> Vec<_> {
-        visitor.board().columns.iter().filter(|column| column.is_narrow).map(|column| column.id).collect()
+        visitor.grid().columns.iter().filter(|column| column.is_narrow).map(|column| column.id).collect()
     };
     let mut visitor = Visitor::at(Topic::Repair);
     assert_eq!(narrow(&visitor), []);

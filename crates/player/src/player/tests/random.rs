@@ -13,6 +13,11 @@ use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::{Command, OutcomeView, Placement};
 use replicarium_session::command_label;
 use replicarium_stage::geometry::Point;
+use replicarium_table::advice::Step;
+use replicarium_table::claim::{AttackFact, TableClaim};
+use replicarium_table::grid::column::ServerState;
+use replicarium_table::grid::request::ADD_SERVER;
+use replicarium_table::origin::given;
 
 use super::controls::{Entry, on_screen};
 use super::judge::check_page;
@@ -20,11 +25,6 @@ use super::judge_services::check_marks;
 use super::own_files::{MARK, OwnFiles};
 use super::visitor::{FRAME_MS, LOADED, Visitor};
 use crate::action::Action;
-use crate::advice::Step;
-use crate::board::claim::{AttackFact, Claim};
-use crate::board::column::ServerState;
-use crate::board::origin::given;
-use crate::board::request::ADD_SERVER;
 use crate::free_play::guide::Topic;
 use crate::parallel;
 use crate::player::Environment;
@@ -181,20 +181,20 @@ impl Checked {
         self.skip_to_end()?;
         let has_survived = matches!(
             self.visitor.free_play().picture().claims[..],
-            [Claim::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp { .. }), ..]
+            [TableClaim::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp { .. }), ..]
         );
         if has_survived { Ok(()) } else { Err(self.explain("the fix doesn't work")) }
     }
 
     /// The last step's task: three running servers, and three copies of each file.
     fn add_redundancy(&mut self) -> Result<(), String> {
-        let board = self.visitor.board().clone();
-        let staying = board.columns.iter().filter(|column| !column.is_leaving);
-        let commands = match board.columns.iter().find(|column| !column.is_running()) {
+        let grid = self.visitor.grid().clone();
+        let staying = grid.columns.iter().filter(|column| !column.is_leaving);
+        let commands = match grid.columns.iter().find(|column| !column.is_running()) {
             Some(away) if away.state == ServerState::CutOff => vec![Command::HealAll],
             Some(away) => vec![away.main_button().command],
             None if staying.count() < 3 => vec![ADD_SERVER],
-            None => board.files().filter(|row| row.holders.len() < 3).filter_map(|row| row.more().ok()).collect(),
+            None => grid.files().filter(|row| row.holders.len() < 3).filter_map(|row| row.more().ok()).collect(),
         };
         commands.into_iter().try_for_each(|command| self.obey(Message::Run(RunMessage::Act(Action::Give(command)))))
     }
@@ -202,7 +202,7 @@ impl Checked {
     fn write_every_file(&self) -> Result<(), String> {
         let mut session = self.visitor.session().clone();
         let mut writes = Vec::new();
-        for row in self.visitor.board().files().filter(|row| row.exists()) {
+        for row in self.visitor.grid().files().filter(|row| row.exists()) {
             let write = Command::Write {
                 file: row.name.clone(),
                 content: Content::new(b"probe"),

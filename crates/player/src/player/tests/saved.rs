@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
+use replicarium_table::grid::column::ServerState;
 
 use super::browser::Tab;
 use super::visitor::{LOADED, Visitor};
 use super::{S1, S3};
-use crate::board::column::ServerState;
 use crate::free_play::guide::Topic;
 use crate::free_play::saved::Saved;
 use crate::player::message::{FreePlayMessage, Message, RunMessage, Upload};
@@ -67,7 +67,7 @@ fn starting_over_and_acting_in_a_replay_can_be_undone_after_a_reload() {
 
     let mut visitor = visitor.reloaded();
     visitor.send(RunMessage::Undo);
-    assert_eq!(visitor.board().columns[2].state, ServerState::Killed);
+    assert_eq!(visitor.grid().columns[2].state, ServerState::Killed);
     visitor.send(RunMessage::Undo);
     assert_eq!(visitor.session().commands()[..visitor.session().given()], commands);
     assert_eq!(visitor.topic(), Topic::Acks);
@@ -93,7 +93,7 @@ fn the_page_says_what_is_not_saved_for_as_long_as_that_is_true() {
 
     let mut reloaded = visitor.reloaded();
     assert!(reloaded.player.notice().unwrap().contains("could not save your latest actions"));
-    assert!(reloaded.board().row("a").is_some() && reloaded.board().row("b").is_none());
+    assert!(reloaded.grid().row("a").is_some() && reloaded.grid().row("b").is_none());
     assert_eq!(reloaded.reloaded().player.notice(), None);
     assert_eq!(undo_all(&mut reloaded).len(), 2);
 
@@ -123,7 +123,7 @@ fn what_the_tab_has_no_room_for_comes_back_from_the_database() {
         visitor.send(message);
         visitor = visitor.reloaded().reloaded();
         assert_eq!(visitor.player.notice(), None);
-        assert_eq!(visitor.board().row("a").is_some(), has_file);
+        assert_eq!(visitor.grid().row("a").is_some(), has_file);
         assert_eq!(visitor.disk.records.borrow().len(), if has_file { 1 } else { 2 });
     }
     visitor.disk.records.borrow_mut().values_mut().for_each(|bytes| bytes.truncate(9));
@@ -174,7 +174,7 @@ fn a_tab_of_869d3d05_continues_and_is_offered_at_the_next_visit() {
     next.open_offered(0).unwrap();
     for mut visitor in [visitor, next] {
         assert!(visitor.row("mine.txt").backup.is_some());
-        assert_eq!(visitor.board().columns[0].state, ServerState::Killed);
+        assert_eq!(visitor.grid().columns[0].state, ServerState::Killed);
         assert_eq!(undo_all(&mut visitor).len(), 3);
     }
 }
@@ -186,8 +186,8 @@ fn a_record_of_version_1_has_its_run_and_its_steps_of_undo_and_redo() {
     let mut visitor = Visitor::guided();
     visitor.disk.records.borrow_mut().insert("fixture".to_owned(), std::fs::read(path).unwrap());
     visitor.open_offered(0).unwrap();
-    assert!(visitor.row("mine.txt").exists() && visitor.board().columns[0].is_running());
+    assert!(visitor.row("mine.txt").exists() && visitor.grid().columns[0].is_running());
     visitor.try_send(RunMessage::Redo).unwrap();
-    assert_eq!(visitor.board().columns[0].state, ServerState::Killed);
+    assert_eq!(visitor.grid().columns[0].state, ServerState::Killed);
     assert_eq!(undo_all(&mut visitor), [Some(1), Some(1)]);
 }

@@ -2,15 +2,15 @@
 
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::Command;
+use replicarium_table::advice::Step;
+use replicarium_table::backup::RestorePreview;
+use replicarium_table::grid::ADDED_FILES_LIMIT;
+use replicarium_table::grid::request::Request;
+use replicarium_table::grid::row::{CellState, Flaw, Status};
 
 use super::visitor::{FRAME_MS, Visitor};
 use super::{S1, S2, S3, S4};
 use crate::action::{Action, new_file};
-use crate::advice::Step;
-use crate::board::FILES_LIMIT;
-use crate::board::backup::RestorePreview;
-use crate::board::request::Request;
-use crate::board::row::{CellState, Flaw, Status};
 use crate::player::dialog::Sheet;
 use crate::player::free_play::OUTDATED;
 use crate::player::message::{Message, RunMessage};
@@ -145,7 +145,7 @@ fn a_new_server_of_a_dead_cluster_is_empty_and_takes_new_files() {
     }
     visitor.give(Command::AddServer { zone: None });
     visitor.wait();
-    assert!(visitor.board().files().all(|row| row.cells[3].state == CellState::Empty));
+    assert!(visitor.grid().files().all(|row| row.cells[3].state == CellState::Empty));
     visitor.write("mine.txt");
     visitor.wait();
     assert_eq!(visitor.caption(), "The write is acknowledged. mine.txt is only on S4.");
@@ -156,19 +156,19 @@ fn limits_are_explained_and_a_dead_server_makes_room() {
     let mut visitor = Visitor::after_opening();
     let add = Command::AddServer { zone: None };
     visitor.give(Command::Kill { server: S3 });
-    while visitor.board().limit(&add).is_none() {
+    while visitor.grid().limit(&add).is_none() {
         visitor.give(add.clone());
     }
-    assert_eq!(visitor.board().columns.len(), 8);
+    assert_eq!(visitor.grid().columns.len(), 8);
     visitor.give(Command::RemoveServer { server: S3 });
-    assert_eq!(visitor.board().limit(&add), None);
+    assert_eq!(visitor.grid().limit(&add), None);
 
-    for _ in 2..FILES_LIMIT {
+    for _ in 2..ADDED_FILES_LIMIT {
         visitor.write(&new_file(&visitor.session().view()));
     }
     let limit = |name: &str| {
         let write = Action::WriteFile(name.to_owned(), Content::new(b""));
-        visitor.board().limit(&write.command(visitor.session(), &visitor.session().view()))
+        visitor.grid().limit(&write.command(visitor.session(), &visitor.session().view()))
     };
     assert!(limit("one more").is_some_and(|text| text.contains("20 files")));
     assert_eq!(limit("notes.txt"), None);
@@ -240,9 +240,9 @@ fn a_control_that_only_the_delayed_picture_has_is_answered_with_a_sentence() {
         let mut visitor = Visitor::after_opening();
         visitor.give(Command::RemoveServer { server: S3 });
         visitor.wait_until(|visitor| visitor.session().world().servers().count() == 2);
-        assert!(visitor.board().requests().contains(&request));
+        assert!(visitor.grid().requests().contains(&request));
         assert_eq!(visitor.try_send(Message::Request(request)).unwrap_err(), OUTDATED);
-        assert_eq!(visitor.board().columns.len(), 2);
+        assert_eq!(visitor.grid().columns.len(), 2);
     }
 }
 

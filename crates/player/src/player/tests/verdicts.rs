@@ -4,19 +4,19 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Command, ServiceOption};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::analysis::{RemedySearch, ServiceRemedy};
+use replicarium_table::advice::Step;
+use replicarium_table::grid::request::ADD_SERVER;
+use replicarium_table::grid::service::InstanceState;
+use replicarium_table::origin::ADDED_SERVERS_LIMIT;
+use replicarium_table::visitors::Summary;
+use replicarium_table::website::{MANY, WEBSITE};
 
 use super::judge::check_page;
 use super::judge_services::calls_after;
 use super::visitor::Visitor;
 use super::website::without_guide;
 use super::{S1, S2, S3};
-use crate::action::SERVERS_LIMIT;
-use crate::advice::Step;
-use crate::board::request::ADD_SERVER;
-use crate::board::service::InstanceState;
-use crate::board::visitors::Summary;
 use crate::player::message::{RunMessage, SearchMessage};
-use crate::website::{MANY, WEBSITE};
 
 impl Visitor {
     fn wait_for_attack(&mut self) {
@@ -82,7 +82,7 @@ fn the_fix_for_three_faults_has_enough_instances_and_is_found_in_short_steps() {
     let attack = at_once([Command::Crash { server: S2 }, Command::Crash { server: S3 }, Command::Kill { server: S1 }]);
     assert!(!calls_after(visitor.session(), WEBSITE, &attack).are_all_served());
 
-    let mut search = RemedySearch::for_running_service(visitor.session(), attack.clone(), WEBSITE, SERVERS_LIMIT);
+    let mut search = RemedySearch::for_running_service(visitor.session(), attack.clone(), WEBSITE, ADDED_SERVERS_LIMIT);
     let steps = std::iter::from_fn(|| search.go_on(|| false)).count();
     assert!(steps > 30, "each of {steps} steps simulates at most 100 ms");
     let remedy = search.remedy().unwrap();

@@ -7,17 +7,19 @@ use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
+use replicarium_table::Overview;
+use replicarium_table::advice::Advice;
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::row::FileRow;
 
 use super::browser::{Disk, Tab, finish};
 use crate::action::Action;
-use crate::advice::Advice;
-use crate::board::Board;
-use crate::board::row::Row;
 use crate::free_play::FreePlay;
 use crate::free_play::guide::Topic;
 use crate::free_play::saved::Record;
 use crate::free_play::saver::Saver;
 use crate::options::Options;
+use crate::overview::Narrated as _;
 use crate::player::dialog::{Dialog, Sheet};
 use crate::player::effect::{Effect, Report, StoryRun};
 use crate::player::message::{FreePlayMessage, Message, RunMessage};
@@ -27,7 +29,6 @@ use crate::player::task::TASKS;
 use crate::player::{Environment, Player};
 use crate::search::attack;
 use crate::source::{STORIES, Source};
-use crate::table::Overview;
 use crate::view::front::BUTTONS;
 
 pub(super) const FRAME_MS: f64 = 50.0;
@@ -186,16 +187,16 @@ impl Visitor {
         self.free_play().picture().topic
     }
 
-    pub(super) fn board(&self) -> &Board {
-        &self.free_play().picture().table.board
+    pub(super) fn grid(&self) -> &Grid {
+        &self.free_play().picture().table.grid
     }
 
     pub(super) fn advice(&self) -> &Advice {
         &self.free_play().picture().table.advice
     }
 
-    pub(super) fn row(&self, name: &str) -> &Row {
-        self.board().row(name).unwrap()
+    pub(super) fn row(&self, name: &str) -> &FileRow {
+        self.grid().row(name).unwrap()
     }
 
     pub(super) fn caption(&self) -> String {

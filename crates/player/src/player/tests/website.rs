@@ -2,25 +2,25 @@
 
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::Command;
+use replicarium_table::claim::{RequestFact, TableClaim};
+use replicarium_table::grid::request::Request;
+use replicarium_table::grid::row::Status;
+use replicarium_table::grid::service::{InstanceState, Service};
+use replicarium_table::visitors::{Answer, Page, Summary, Visitors};
+use replicarium_table::website::MANY;
 
 use super::judge::check_page;
 use super::judge_services::check_marks;
 use super::visitor::{FRAME_MS, Visitor};
 use super::{S1, S2, S3};
 use crate::action::Action;
-use crate::board::claim::{Claim, RequestFact};
-use crate::board::request::Request;
-use crate::board::row::Status;
-use crate::board::service::{InstanceState, Service};
-use crate::board::visitors::{Answer, Page, Summary, Visitors};
 use crate::free_play::guide::{Topic, WebsiteStep};
 use crate::player::dialog::Sheet;
 use crate::player::message::{FreePlayMessage, Message, RunMessage, SearchMessage};
-use crate::website::MANY;
 
 impl Visitor {
     pub(super) fn service(&self) -> &Service {
-        &self.board().services[0]
+        &self.grid().services[0]
     }
 
     pub(super) fn visitors(&self) -> &Visitors {
@@ -30,7 +30,7 @@ impl Visitor {
     pub(super) fn marks(&self) -> Vec<String> {
         let monitor = self.free_play().picture().table.monitor.as_ref().expect("a service is shown");
         let mark = |server| Some(format!("{server}: {}", monitor.mark(server)?.consequence()));
-        self.board().columns.iter().filter_map(|column| mark(column.id)).collect()
+        self.grid().columns.iter().filter_map(|column| mark(column.id)).collect()
     }
 
     /// Waits for an offer, checks the page, and accepts it. Returns the caption beside it.
@@ -137,7 +137,7 @@ fn reads_from_the_primary_never_show_an_old_text() {
 fn without_acks_a_write_is_quicker() {
     let took = |visitor: &Visitor| {
         visitor.free_play().picture().claims.iter().find_map(|claim| match claim {
-            Claim::Request(.., RequestFact::Took(span)) => Some(*span),
+            TableClaim::Request(.., RequestFact::Took(span)) => Some(*span),
             _ => None,
         })
     };
@@ -145,7 +145,7 @@ fn without_acks_a_write_is_quicker() {
     for waits in [true, false] {
         let mut visitor = without_guide();
         if !waits {
-            visitor.press(visitor.board().write_rules.clone().unwrap().toggle);
+            visitor.press(visitor.grid().write_rules.clone().unwrap().toggle);
         }
         visitor.write("notes.txt");
         visitor.wait_until(|visitor| took(visitor).is_some());
@@ -157,7 +157,7 @@ fn without_acks_a_write_is_quicker() {
 #[test]
 fn without_acks_the_advice_pauses_where_a_kill_loses_a_write() {
     for mut visitor in [without_guide(), Visitor::after_opening()] {
-        visitor.press(visitor.board().write_rules.clone().unwrap().toggle);
+        visitor.press(visitor.grid().write_rules.clone().unwrap().toggle);
         visitor.take("Write twice");
         visitor.wait();
         assert_eq!(visitor.advice().meant, Some(Command::Kill { server: S1 }));
@@ -173,13 +173,13 @@ fn a_rule_that_a_fix_has_set_can_be_dropped() {
     visitor.send(SearchMessage::Begin);
     visitor.wait();
     visitor.accept("Fix it and try again");
-    let rule = visitor.board().write_rules.clone().unwrap().changed.remove(0);
+    let rule = visitor.grid().write_rules.clone().unwrap().changed.remove(0);
     assert_eq!(rule.label, "Writes need 2 copies");
     visitor.press(rule.reset);
     for _ in 0..2 {
         visitor.press(visitor.row("draft.txt").fewer().unwrap());
     }
-    assert!(visitor.board().write_rules.as_ref().unwrap().changed.is_empty());
+    assert!(visitor.grid().write_rules.as_ref().unwrap().changed.is_empty());
 }
 
 #[test]
@@ -198,12 +198,12 @@ fn an_attack_stops_the_website_and_its_fix_names_its_cost() {
 #[test]
 fn the_front_page_can_get_a_website_which_a_reload_and_start_over_keep_apart() {
     let mut visitor = Visitor::after_opening();
-    visitor.press(visitor.board().new_website().unwrap());
+    visitor.press(visitor.grid().new_website().unwrap());
     visitor.take("Send visitors");
     visitor.rest();
     assert_eq!(visitor.reloaded().service(), visitor.service());
     visitor.send(RunMessage::Replay);
-    assert!(visitor.board().services.is_empty());
+    assert!(visitor.grid().services.is_empty());
 
     let mut visitor = Visitor::at_website();
     visitor.take("Kill S2");
@@ -233,14 +233,14 @@ fn a_long_run_continues_with_the_same_design_and_files_and_can_be_undone() {
     visitor.press(visitor.service().start_on(S3));
     visitor.press(visitor.service().with_traffic(MANY));
     visitor.rest();
-    let before = visitor.board().clone();
+    let before = visitor.grid().clone();
     while visitor.player.notice().is_none_or(|notice| !notice.contains("Your design and files are the same")) {
         assert!(visitor.session().events().len() < 100_000);
         visitor.send(RunMessage::Play(true));
         visitor.frame(5_000.0);
     }
     assert!(visitor.session().events().len() < 20_000);
-    assert_eq!((&visitor.board().services, &visitor.row("mine.txt").cells), (&before.services, &before.rows[1].cells));
+    assert_eq!((&visitor.grid().services, &visitor.row("mine.txt").cells), (&before.services, &before.rows[1].cells));
     visitor = visitor.reloaded();
     for _ in 0..2 {
         visitor.send(RunMessage::Undo);

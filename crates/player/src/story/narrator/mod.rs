@@ -10,9 +10,9 @@ use replicarium_engine::sim::{GroupId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{Cargo, Event, EventKind, MessageKind};
 use replicarium_session::Session;
 use replicarium_stage::scene::focus::Focus;
+use replicarium_table::caption::{Caption, Topic};
 
-use super::Caption;
-use super::beat::{Beat, Topic, Update};
+use super::beat::{Beat, Update};
 use super::catch_ups::CatchUps;
 use super::commands::takeover_time;
 use super::elections::Elections;

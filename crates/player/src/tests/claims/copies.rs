@@ -4,13 +4,13 @@ use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::{Command, CopyCount, FileRequest};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
+use replicarium_table::verdicts::Verdicts;
 
 use super::judge::Judge;
 use super::runs::Random;
 use super::{COMMANDS, play_in};
 use crate::hint::hint;
 use crate::story::{Narrator, caption};
-use crate::verdicts::Verdicts;
 
 const SEEDS: u64 = 60;
 

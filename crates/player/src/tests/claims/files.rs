@@ -4,52 +4,52 @@ use replicarium_engine::check::{self, Oracle as _};
 use replicarium_engine::replication::{Copy, Describe as _, EntryKind, Held, Version};
 use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId};
 use replicarium_engine::world::{Command, EventKind, ServerStatus, World};
+use replicarium_table::caption::StoryClaim;
 
 use super::evidence::{Acknowledged, Log, disks, distinct, experiment, read, recovered};
 use super::judge::Judge;
-use crate::story::Claim;
 
 impl Judge<'_> {
-    pub(super) fn holds_of_file(&self, claim: &Claim) -> bool {
+    pub(super) fn holds_of_file(&self, claim: &StoryClaim) -> bool {
         let on_disks = |file| disks(&self.world, file);
         match *claim {
-            Claim::RunningCopies { file, ref servers } => {
+            StoryClaim::RunningCopies { file, ref servers } => {
                 let (certain, possible) = self.up_to_date(file, true);
                 certain.iter().all(|one| servers.contains(one)) && servers.iter().all(|one| possible.contains(one))
             }
-            Claim::RunningCount { file, count, is_exact } => {
+            StoryClaim::RunningCount { file, count, is_exact } => {
                 let (certain, possible) = self.up_to_date(file, true);
                 count <= self.pieces(file, &possible) && (!is_exact || count >= self.pieces(file, &certain))
             }
-            Claim::OnlyCopy(file) => on_disks(file).len() == 1,
-            Claim::NoCopyLeft(file) => on_disks(file).is_empty(),
-            Claim::HadOnlyCopy { file: id, server: only } => {
+            StoryClaim::OnlyCopy(file) => on_disks(file).len() == 1,
+            StoryClaim::NoCopyLeft(file) => on_disks(file).is_empty(),
+            StoryClaim::HadOnlyCopy { file: id, server: only } => {
                 let writers = self.log.kinds().filter_map(|kind| match *kind {
                     EventKind::UpdateOnDisk { server, file, .. } if file == id => Some(server),
                     _ => None,
                 });
                 distinct(writers) == [only]
             }
-            Claim::CorruptShards { file, count } => {
+            StoryClaim::CorruptShards { file, count } => {
                 let is_corrupt = |held: &Held<'_>| held.committed().iter().any(Copy::is_corrupt);
                 on_disks(file).iter().filter(|(_, held)| is_corrupt(held)).count() == count
             }
-            Claim::NoIntactCopy(file) => self.up_to_date(file, false).0.is_empty(),
-            Claim::NotLost(file) => self.is_kept(file, None) || self.is_in_log(file),
-            Claim::Unavailable(file) => !self.is_readable_at_once(file),
-            Claim::Lost { file, version } => self.is_lost(file, version),
-            Claim::Undeleted(file) => {
+            StoryClaim::NoIntactCopy(file) => self.up_to_date(file, false).0.is_empty(),
+            StoryClaim::NotLost(file) => self.is_kept(file, None) || self.is_in_log(file),
+            StoryClaim::Unavailable(file) => !self.is_readable_at_once(file),
+            StoryClaim::Lost { file, version } => self.is_lost(file, version),
+            StoryClaim::Undeleted(file) => {
                 let deletion = self.log.acknowledged(file).into_iter().rfind(|write| write.deletes);
                 let began = |copy: &Copy| self.log.start_of(copy.write.operation).map(|(place, ..)| place);
                 let is_back =
                     |copy: &Copy| copy.content.is_some() && deletion.is_some_and(|one| began(copy) < Some(one.ended));
                 self.copies(file, None).iter().any(|(_, copy)| is_back(copy))
             }
-            Claim::SitesAgree(file) => {
+            StoryClaim::SitesAgree(file) => {
                 let running = self.world.servers().filter(|server| self.log.is_up(*server));
                 distinct(running.map(|site| self.contents(file, site))).len() == 1
             }
-            Claim::Ledger(file, ref claim) => self.holds_of_ledger(file, claim),
+            StoryClaim::Ledger(file, ref claim) => self.holds_of_ledger(file, claim),
             _ => panic!("there is no check for {claim:?}"),
         }
     }

@@ -5,10 +5,10 @@ use replicarium_engine::replication::{Describe as _, Epoch, Failover, Version, W
 use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
 use replicarium_engine::world::{Cargo, Event, EventKind, MessageKind, OperationKind, ServerStatus, World};
 use replicarium_session::Session;
+use replicarium_table::caption::StoryClaim;
 
 use super::evidence::{Acknowledged, Log, distinct};
 use super::runs::Design;
-use crate::story::Claim;
 
 /// One moment of a run.
 pub(super) struct Judge<'a> {
@@ -19,66 +19,66 @@ pub(super) struct Judge<'a> {
     pub(super) opening: usize,
     pub(super) design: Design,
     /// All claims of the caption.
-    pub(super) claims: &'a [Claim],
+    pub(super) claims: &'a [StoryClaim],
 }
 
 impl Judge<'_> {
-    pub(super) fn holds(&self, claim: &Claim) -> bool {
+    pub(super) fn holds(&self, claim: &StoryClaim) -> bool {
         let mut kinds = self.log.kinds();
         match *claim {
-            Claim::Members(count) => count == self.design.members,
-            Claim::QuorumSize { is_write, count } => count == if is_write { self.design.write } else { self.design.read },
-            Claim::Fencing(is_on) => is_on == self.design.is_fenced,
-            Claim::UnderWay(file) => self.changes(file).any(|operation| self.log.end_of(operation).is_none()),
-            Claim::Unacknowledged(file) => {
+            StoryClaim::Members(count) => count == self.design.members,
+            StoryClaim::QuorumSize { is_write, count } => count == if is_write { self.design.write } else { self.design.read },
+            StoryClaim::Fencing(is_on) => is_on == self.design.is_fenced,
+            StoryClaim::UnderWay(file) => self.changes(file).any(|operation| self.log.end_of(operation).is_none()),
+            StoryClaim::Unacknowledged(file) => {
                 let done = self.log.acknowledged(file);
                 self.changes(file).any(|operation| done.iter().all(|write| write.operation != operation))
             }
-            Claim::Logged { server: id, file: name, version: number } => kinds.any(|kind| {
+            StoryClaim::Logged { server: id, file: name, version: number } => kinds.any(|kind| {
                 matches!(*kind, EventKind::UpdateLogged { server, file, version, .. } if (server, file, version) == (id, name, number))
             }),
-            Claim::Sent { server, file, version, ref to } => to.iter().all(|to| {
+            StoryClaim::Sent { server, file, version, ref to } => to.iter().all(|to| {
                 let update = ((*to).into(), MessageKind::Update, Some(file), Some(version));
                 self.log.sent(server.into()).any(|(to, cargo)| (to, cargo.kind, cargo.file, cargo.version) == update)
             }),
-            Claim::Acks { server, file, version, count } => {
+            StoryClaim::Acks { server, file, version, count } => {
                 let stored = self.stored_by(file, version);
                 let acks = self.log.received(server.into()).filter(|(_, cargo)| cargo.kind == MessageKind::Ack);
                 let senders = distinct(acks.map(|(from, _)| from));
                 stored.contains(&server) && stored.iter().filter(|one| senders.contains(&(**one).into())).count() >= count
             }
-            Claim::OnMajority { file, version } => {
+            StoryClaim::OnMajority { file, version } => {
                 let voters = self.world.group_of(file).and_then(|group| self.voters(group));
                 voters.is_some_and(|voters| 2 * self.stored_by(file, version).len() > voters.len())
             }
-            Claim::WriteQuorum { file, version, ref servers } => self.is_write_quorum(file, version, servers),
-            Claim::Overlap(ref shared) => {
+            StoryClaim::WriteQuorum { file, version, ref servers } => self.is_write_quorum(file, version, servers),
+            StoryClaim::Overlap(ref shared) => {
                 let sets = self.claims.iter().filter_map(|claim| match claim {
-                    Claim::WriteQuorum { servers, .. } | Claim::ReadQuorum { servers, .. } => Some(servers),
+                    StoryClaim::WriteQuorum { servers, .. } | StoryClaim::ReadQuorum { servers, .. } => Some(servers),
                     _ => None,
                 });
                 let [written, read] = sets.collect::<Vec<_>>()[..] else { return false };
                 distinct(written.iter().filter(|server| read.contains(server)).copied()) == *shared
             }
-            Claim::ReadQuorum { read, .. }
-            | Claim::Found { read, .. }
-            | Claim::Siblings { read, .. }
-            | Claim::Missed { read, .. }
-            | Claim::Concurrent { read, .. } => self.holds_of_read(read, claim).unwrap_or(false),
-            Claim::Failure(operation, ref claim) => self.explains(operation, claim).unwrap_or(false),
-            Claim::Done { operation: id, version: number } => kinds.any(|kind| {
+            StoryClaim::ReadQuorum { read, .. }
+            | StoryClaim::Found { read, .. }
+            | StoryClaim::Siblings { read, .. }
+            | StoryClaim::Missed { read, .. }
+            | StoryClaim::Concurrent { read, .. } => self.holds_of_read(read, claim).unwrap_or(false),
+            StoryClaim::Failure(operation, ref claim) => self.explains(operation, claim).unwrap_or(false),
+            StoryClaim::Done { operation: id, version: number } => kinds.any(|kind| {
                 matches!(*kind, EventKind::OperationDone { operation, version, .. } if (operation, version) == (id, number))
             }),
-            Claim::Pending(operation) => self.log.start_of(operation).is_some() && self.log.end_of(operation).is_none(),
-            Claim::NotElected { server, group } => {
+            StoryClaim::Pending(operation) => self.log.start_of(operation).is_some() && self.log.end_of(operation).is_none(),
+            StoryClaim::NotElected { server, group } => {
                 self.log.sent(server.into()).any(|(_, cargo)| cargo.kind == MessageKind::VoteRequest)
                     && self.log.leads_in(server, group).is_none()
             }
-            Claim::RefusedVote { voter, candidate } => {
+            StoryClaim::RefusedVote { voter, candidate } => {
                 self.log.sent(voter.into()).any(|(to, cargo)| (to, cargo.kind) == (candidate.into(), MessageKind::VoteRefused))
             }
-            Claim::OfService { ref name, trouble } => self.world.service_trouble(name).map(|one| one.verdict) == trouble,
-            Claim::Running { server, is_up } => self.log.is_up(server) == is_up,
+            StoryClaim::OfService { ref name, trouble } => self.world.service_trouble(name).map(|one| one.verdict) == trouble,
+            StoryClaim::Running { server, is_up } => self.log.is_up(server) == is_up,
             _ => self.holds_of_leaders(claim).unwrap_or_else(|| self.holds_of_file(claim)),
         }
     }
@@ -127,14 +127,14 @@ impl Judge<'_> {
         servers.len() >= self.design.write && servers.iter().all(|server| has_acked(*server) || coordinates(*server))
     }
 
-    fn holds_of_read(&self, read: OperationId, claim: &Claim) -> Option<bool> {
+    fn holds_of_read(&self, read: OperationId, claim: &StoryClaim) -> Option<bool> {
         let (began, client, file) = self.log.start_of(read)?;
         let ended = self.log.end_of(read)?;
         let EventKind::OperationFound { version: found, .. } = self.log.0[ended].kind else { return None };
         let during = Log(&self.log.0[began..ended]);
         let done = self.log.acknowledged(file);
         Some(match *claim {
-            Claim::ReadQuorum { ref servers, .. } => {
+            StoryClaim::ReadQuorum { ref servers, .. } => {
                 let has_answered = |server: &ServerId| {
                     during.sent((*server).into()).any(|(to, cargo)| {
                         cargo.kind == MessageKind::Answer && (to == client || cargo.file == Some(file))
@@ -142,9 +142,9 @@ impl Judge<'_> {
                 };
                 servers.len() >= self.design.read && servers.iter().all(has_answered)
             }
-            Claim::Found { version, .. } => version == found,
-            Claim::Siblings { count, .. } => count == self.world.siblings(read).len(),
-            Claim::Missed { version, .. } => {
+            StoryClaim::Found { version, .. } => version == found,
+            StoryClaim::Siblings { count, .. } => count == self.world.siblings(read).len(),
+            StoryClaim::Missed { version, .. } => {
                 let is_missed = |write: &&Acknowledged| write.version == version && write.ended < began;
                 let mut missed = done.iter().filter(is_missed);
                 // A number that was used again after a loss is the newer one.
@@ -153,7 +153,7 @@ impl Judge<'_> {
                 };
                 found < Some(version) && missed.any(|write| !is_reused(write.ended))
             }
-            Claim::Concurrent { version, .. } => {
+            StoryClaim::Concurrent { version, .. } => {
                 done.iter().rfind(|write| write.version == version).is_none_or(|write| write.ended > began)
             }
             _ => return None,
@@ -185,25 +185,25 @@ impl Judge<'_> {
         })
     }
 
-    fn holds_of_leaders(&self, claim: &Claim) -> Option<bool> {
+    fn holds_of_leaders(&self, claim: &StoryClaim) -> Option<bool> {
         let mut kinds = self.log.kinds();
         Some(match *claim {
-            Claim::TookOver { server, group, epoch } => kinds.any(|kind| *kind == EventKind::BecamePrimary { server, group, epoch }),
-            Claim::ClaimsToLead { server, group } => self.log.leads_in(server, group).is_some(),
-            Claim::Leads { server, group: id, term } => {
+            StoryClaim::TookOver { server, group, epoch } => kinds.any(|kind| *kind == EventKind::BecamePrimary { server, group, epoch }),
+            StoryClaim::ClaimsToLead { server, group } => self.log.leads_in(server, group).is_some(),
+            StoryClaim::Leads { server, group: id, term } => {
                 self.log.leads_in(server, id) == Some(term)
                     && !kinds.any(|kind| matches!(*kind, EventKind::BecamePrimary { group, epoch, .. } if group == id && epoch > term))
             }
-            Claim::TimedOut { server, term } => self.has_timed_out(server, term),
-            Claim::Transferred { from, to } => kinds.any(|kind| {
+            StoryClaim::TimedOut { server, term } => self.has_timed_out(server, term),
+            StoryClaim::Transferred { from, to } => kinds.any(|kind| {
                 matches!(kind, EventKind::Protocol { server, fact, .. } if *server == from && fact.label() == format!("transfers to {to}"))
             }),
             // Its own vote counts once it is on disk.
-            Claim::Votes { server, term, count, needed } => count < needed && count <= self.log.voters(server, term).len() + 1,
-            Claim::VotedFor { server, term, ref voters } => {
+            StoryClaim::Votes { server, term, count, needed } => count < needed && count <= self.log.voters(server, term).len() + 1,
+            StoryClaim::VotedFor { server, term, ref voters } => {
                 voters.iter().all(|voter| self.log.voters(server, term).contains(&(*voter).into()))
             }
-            Claim::NoMajority { group, running, needed } => self.lacks_majority(self.log, group, (running, needed)),
+            StoryClaim::NoMajority { group, running, needed } => self.lacks_majority(self.log, group, (running, needed)),
             _ => return None,
         })
     }

@@ -18,12 +18,13 @@ use replicarium_engine::replication::{Epoch, Held, Version};
 use replicarium_engine::sim::{NodeId, ServerId, Span};
 use replicarium_engine::world::{Command, Event, EventKind, MAIN_GROUP, MessageKind};
 use replicarium_session::Session;
+use replicarium_table::caption::{Caption, StoryClaim};
+use replicarium_table::verdicts::Verdicts;
 
 use self::evidence::Log;
 use self::judge::Judge;
 use self::runs::{Design, Random};
-use crate::story::{Beat, Caption, Claim, Narrator, caption, outcome};
-use crate::verdicts::Verdicts;
+use crate::story::{Beat, Narrator, caption, outcome};
 
 const SEEDS: u64 = 240;
 const COMMANDS: usize = 24;
@@ -143,81 +144,92 @@ fn every_claim_of_every_caption_is_true() {
 }
 
 /// The name of a claim's variant, with that of the engine's claim inside it.
-fn kind(claim: &Claim) -> String {
+fn kind(claim: &StoryClaim) -> String {
     let name = |text: String| text.chars().take_while(char::is_ascii_alphabetic).collect::<String>();
     match claim {
-        Claim::Ledger(_, inner) | Claim::Failure(_, inner) => name(format!("{inner:?}")),
+        StoryClaim::Ledger(_, inner) | StoryClaim::Failure(_, inner) => name(format!("{inner:?}")),
         _ => name(format!("{claim:?}")),
     }
 }
 
 /// Claims that are false, or likely to be, where this one is true.
-fn contradictions(claim: &Claim, judge: &Judge<'_>) -> Vec<Claim> {
+fn contradictions(claim: &StoryClaim, judge: &Judge<'_>) -> Vec<StoryClaim> {
     let next = |server: ServerId| ServerId(server.0 % judge.design.servers + 1);
     let mut changed = claim.clone();
     match &mut changed {
-        Claim::RunningCopies { file, servers } => {
+        StoryClaim::RunningCopies { file, servers } => {
             let file = *file;
             let only = servers.pop().expect("a server");
             let server = next(only);
             let version = None;
-            let mut all = vec![changed, Claim::OnlyCopy(file), Claim::NoCopyLeft(file), Claim::Unavailable(file)];
-            all.extend([Claim::Lost { file, version }, Claim::HadOnlyCopy { file, server }, Claim::Undeleted(file)]);
-            all.extend([Claim::UnderWay(file), Claim::Unacknowledged(file)]);
-            all.extend([Claim::NoIntactCopy(file), Claim::Ledger(file, check::Claim::InTransit(vec![only]))]);
+            let mut all =
+                vec![changed, StoryClaim::OnlyCopy(file), StoryClaim::NoCopyLeft(file), StoryClaim::Unavailable(file)];
+            all.extend([
+                StoryClaim::Lost { file, version },
+                StoryClaim::HadOnlyCopy { file, server },
+                StoryClaim::Undeleted(file),
+            ]);
+            all.extend([StoryClaim::UnderWay(file), StoryClaim::Unacknowledged(file)]);
+            all.extend([StoryClaim::NoIntactCopy(file), StoryClaim::Ledger(file, check::Claim::InTransit(vec![only]))]);
             return all;
         }
-        Claim::Done { operation, version } => {
+        StoryClaim::Done { operation, version } => {
             return vec![
-                Claim::Pending(*operation),
-                Claim::Done { operation: *operation, version: Version(version.0 + 1) },
+                StoryClaim::Pending(*operation),
+                StoryClaim::Done { operation: *operation, version: Version(version.0 + 1) },
             ];
         }
-        Claim::Ledger(file, check::Claim::Lacks(server)) => {
-            return vec![Claim::Ledger(*file, check::Claim::Holders(vec![*server]))];
+        StoryClaim::Ledger(file, check::Claim::Lacks(server)) => {
+            return vec![StoryClaim::Ledger(*file, check::Claim::Holders(vec![*server]))];
         }
-        Claim::Ledger(file, check::Claim::Holders(servers)) => {
-            return vec![Claim::Ledger(*file, check::Claim::Lacks(servers[0]))];
+        StoryClaim::Ledger(file, check::Claim::Holders(servers)) => {
+            return vec![StoryClaim::Ledger(*file, check::Claim::Lacks(servers[0]))];
         }
-        Claim::NoCopyLeft(file) => return vec![Claim::NotLost(*file)],
-        Claim::Missed { read, version } => return vec![Claim::Concurrent { read: *read, version: *version }],
-        Claim::Concurrent { read, version } => return vec![Claim::Missed { read: *read, version: *version }],
-        Claim::TimedOut { server, .. } => return vec![Claim::Transferred { from: next(*server), to: *server }],
-        Claim::Transferred { to: server, .. } => {
+        StoryClaim::NoCopyLeft(file) => return vec![StoryClaim::NotLost(*file)],
+        StoryClaim::Missed { read, version } => return vec![StoryClaim::Concurrent { read: *read, version: *version }],
+        StoryClaim::Concurrent { read, version } => return vec![StoryClaim::Missed { read: *read, version: *version }],
+        StoryClaim::TimedOut { server, .. } => {
+            return vec![StoryClaim::Transferred { from: next(*server), to: *server }];
+        }
+        StoryClaim::Transferred { to: server, .. } => {
             let group = MAIN_GROUP;
             let state = check::Oracle::consensus_state(&judge.world, *server, group);
-            return state.map(|state| Claim::TimedOut { server: *server, term: state.term }).into_iter().collect();
+            return state.map(|state| StoryClaim::TimedOut { server: *server, term: state.term }).into_iter().collect();
         }
-        Claim::Ledger(file, check::Claim::SurvivesOneFailure) => {
-            return [check::Claim::CouldLose, check::Claim::CouldBlock].map(|claim| Claim::Ledger(*file, claim)).into();
+        StoryClaim::Ledger(file, check::Claim::SurvivesOneFailure) => {
+            return [check::Claim::CouldLose, check::Claim::CouldBlock]
+                .map(|claim| StoryClaim::Ledger(*file, claim))
+                .into();
         }
-        Claim::Ledger(_, inner @ check::Claim::CouldLose) => *inner = check::Claim::SurvivesOneFailure,
-        Claim::Failure(operation, inner) => {
+        StoryClaim::Ledger(_, inner @ check::Claim::CouldLose) => *inner = check::Claim::SurvivesOneFailure,
+        StoryClaim::Failure(operation, inner) => {
             let others = other_failures(inner, next(ServerId(1)), judge.log.start_of(*operation).expect("a start").1);
-            return others.into_iter().map(|other| Claim::Failure(*operation, other)).collect();
+            return others.into_iter().map(|other| StoryClaim::Failure(*operation, other)).collect();
         }
-        Claim::RunningCount { count, .. }
-        | Claim::CorruptShards { count, .. }
-        | Claim::Members(count)
-        | Claim::QuorumSize { count, .. }
-        | Claim::Acks { count, .. }
-        | Claim::Siblings { count, .. }
-        | Claim::Votes { count, .. }
-        | Claim::NoMajority { needed: count, .. }
-        | Claim::Ledger(_, check::Claim::Shards { left: count, .. } | check::Claim::ShardsNeeded(count)) => *count += 1,
-        Claim::Fencing(flag) | Claim::Running { is_up: flag, .. } => *flag = !*flag,
-        Claim::Logged { version, .. } | Claim::OnMajority { version, .. } => version.0 += 1,
-        Claim::Found { version, .. } => *version = Some(Version(version.map_or(1, |version| version.0 + 1))),
-        Claim::Sent { to: servers, .. }
-        | Claim::WriteQuorum { servers, .. }
-        | Claim::ReadQuorum { servers, .. }
-        | Claim::Overlap(servers)
-        | Claim::VotedFor { voters: servers, .. } => servers.extend((1..=judge.design.servers).map(ServerId)),
-        Claim::TookOver { server, .. }
-        | Claim::ClaimsToLead { server, .. }
-        | Claim::NotElected { server, .. }
-        | Claim::RefusedVote { voter: server, .. } => *server = next(*server),
-        Claim::Leads { term, .. } => *term = Epoch(term.0 + 1),
+        StoryClaim::RunningCount { count, .. }
+        | StoryClaim::CorruptShards { count, .. }
+        | StoryClaim::Members(count)
+        | StoryClaim::QuorumSize { count, .. }
+        | StoryClaim::Acks { count, .. }
+        | StoryClaim::Siblings { count, .. }
+        | StoryClaim::Votes { count, .. }
+        | StoryClaim::NoMajority { needed: count, .. }
+        | StoryClaim::Ledger(_, check::Claim::Shards { left: count, .. } | check::Claim::ShardsNeeded(count)) => {
+            *count += 1;
+        }
+        StoryClaim::Fencing(flag) | StoryClaim::Running { is_up: flag, .. } => *flag = !*flag,
+        StoryClaim::Logged { version, .. } | StoryClaim::OnMajority { version, .. } => version.0 += 1,
+        StoryClaim::Found { version, .. } => *version = Some(Version(version.map_or(1, |version| version.0 + 1))),
+        StoryClaim::Sent { to: servers, .. }
+        | StoryClaim::WriteQuorum { servers, .. }
+        | StoryClaim::ReadQuorum { servers, .. }
+        | StoryClaim::Overlap(servers)
+        | StoryClaim::VotedFor { voters: servers, .. } => servers.extend((1..=judge.design.servers).map(ServerId)),
+        StoryClaim::TookOver { server, .. }
+        | StoryClaim::ClaimsToLead { server, .. }
+        | StoryClaim::NotElected { server, .. }
+        | StoryClaim::RefusedVote { voter: server, .. } => *server = next(*server),
+        StoryClaim::Leads { term, .. } => *term = Epoch(term.0 + 1),
         _ => return Vec::new(),
     }
     vec![changed]

@@ -3,12 +3,13 @@
 use std::sync::{Arc, LazyLock};
 
 use replicarium_scenario::Scenario;
+use replicarium_table::opening::with_settings;
+use replicarium_table::website;
 
 use crate::gallery::WEBSITE;
-use crate::{settings, website};
 
 static WEBSITE_SCENARIO: LazyLock<Option<Arc<Scenario>>> =
-    LazyLock::new(|| settings::with(&Scenario::free_play(), &website::settings()).ok().map(Arc::new));
+    LazyLock::new(|| with_settings(&Scenario::free_play(), &website::settings()).ok().map(Arc::new));
 
 #[derive(Clone, Copy)]
 pub(super) struct Example {

@@ -2,12 +2,13 @@
 
 use replicarium_engine::sim::NodeId;
 use replicarium_stage::scene::{Link, Scene};
+use replicarium_table::grid::column::ServerRole;
+use replicarium_table::payload::Payload;
+use replicarium_table::{Overview, Table};
 
 use super::details;
-use crate::board::column::ServerRole;
-use crate::board::payload::Payload;
+use crate::overview::Narrated as _;
 use crate::run::Run;
-use crate::table::{Overview, Table};
 
 #[derive(PartialEq, Eq)]
 pub(crate) struct Contents {
@@ -21,8 +22,8 @@ impl Contents {
         let mut overview = Overview::of_story(run);
         let table = &mut overview.table;
         table.advice.meant = None;
-        table.board.shows_deleted = true;
-        details::add(&mut table.board, run);
+        table.grid.shows_deleted = true;
+        details::add(&mut table.grid, run);
         if run.hidden().roles {
             hide_roles(table);
         }
@@ -34,9 +35,9 @@ impl Contents {
 }
 
 fn hide_roles(table: &mut Table) {
-    table.board.failovers.clear();
+    table.grid.failovers.clear();
     table.transfers.retain(|transfer| !transfer.is_badge());
-    for column in &mut table.board.columns {
+    for column in &mut table.grid.columns {
         column.role = Some(ServerRole { title: "running", is_leader: false });
     }
 }

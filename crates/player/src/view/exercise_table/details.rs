@@ -6,18 +6,18 @@ use std::rc::Rc;
 use replicarium_engine::sim::Content;
 use replicarium_stage::scene::short_text;
 use replicarium_stage::words::size;
+use replicarium_table::grid::Grid;
+use replicarium_table::grid::row::{CellNote, CellState};
 
-use crate::board::Board;
-use crate::board::row::{CellNote, CellState};
 use crate::run::Run;
 
-pub(super) fn add(board: &mut Board, run: &Run) {
+pub(super) fn add(grid: &mut Grid, run: &Run) {
     let details = run.table_details();
     let session = run.session();
     if details.hides_routes && run.view().operations.iter().all(|operation| operation.started < session.start()) {
-        board.lanes = Some(BTreeSet::new());
+        grid.lanes = Some(BTreeSet::new());
     }
-    for row in board.rows.iter_mut().map(Rc::make_mut) {
+    for row in grid.rows.iter_mut().map(Rc::make_mut) {
         for cell in &mut row.cells {
             let CellState::Copy { content, .. } = &cell.state else { continue };
             if details.shows_checksums {

@@ -5,11 +5,12 @@ mod details;
 
 use replicarium_engine::sim::ServerId;
 use replicarium_stage::view::ServerButton;
+use replicarium_table::grid::column::Column;
+use replicarium_table::view;
+use replicarium_table::view::{Controls, OfferedButton};
 use yew::prelude::*;
 
 pub(super) use self::contents::Contents;
-use super::board::{self, Controls, OfferedButton};
-use crate::board::column::Column;
 
 /// The front page's second file. It keeps that file's colour in an exercise that has it first.
 const DRAFT: &str = "draft.txt";
@@ -28,11 +29,11 @@ pub(super) fn draw(
         let is_next = next == Some(column.id);
         (label == column.main_button().label).then_some(OfferedButton { server: column.id, is_next, onclick })
     };
-    let offered: Vec<OfferedButton> = table.board.columns.iter().filter_map(offered).collect();
-    let starts_with_draft = table.board.rows.first().is_some_and(|row| row.name == DRAFT);
+    let offered: Vec<OfferedButton> = table.grid.columns.iter().filter_map(offered).collect();
+    let starts_with_draft = table.grid.rows.first().is_some_and(|row| row.name == DRAFT);
     html! {
         <div class={classes!("exercise-table", starts_with_draft.then_some("starts-with-draft"))} data-testid="table">
-            <>{ board::draw(table, root, Controls { offered: &offered, services: Some(board::SERVICE_VIEWS), ..Controls::default() }) }</>
+            <>{ view::draw(table, root, Controls { offered: &offered, services: Some(view::SERVICE_VIEWS), ..Controls::default() }) }</>
             <ul class="exercise-facts">{ for contents.faults.iter().map(|fault| html! { <li class="risk">{ fault.clone() }</li> }) }</ul>
         </div>
     }

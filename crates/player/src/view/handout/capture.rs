@@ -4,11 +4,12 @@
 use gloo::file::ObjectUrl;
 use gloo::timers::future::TimeoutFuture;
 use replicarium_stage::export::Drawing;
+use replicarium_table::opening::NOT_LOADED;
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::options::Options;
-use crate::parts::{NOT_LOADED, NotLoaded};
+use crate::parts::NotLoaded;
 use crate::player::effect::Report;
 use crate::player::message::{Message as PlayerMessage, Move, StoryMessage};
 use crate::view::player::PlayerView;

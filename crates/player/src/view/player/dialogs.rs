@@ -1,6 +1,7 @@
 //! Draws the open dialog. The content of most is downloaded on demand.
 
 use replicarium_engine::text::visible;
+use replicarium_table::view;
 use yew::prelude::*;
 
 use super::screen::Screen;
@@ -14,7 +15,7 @@ use crate::search::report::Report;
 use crate::view::search::{SearchPanel, Searched, TITLE, report};
 use crate::view::style::with_styles;
 use crate::view::why::Why;
-use crate::view::{board, dialog, file};
+use crate::view::{dialog, file};
 
 #[derive(Clone, Copy)]
 pub(super) struct Analyses {
@@ -55,13 +56,13 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
             frame("copy", title, form(Some((*server, *file))))
         }
         Dialog::Menu(server) => {
-            let board = &mode.table()?.board;
-            let column = board.column(*server)?;
-            let title = format!("{} ({})", board.names.label(*server), board.role(column));
+            let grid = &mode.table()?.grid;
+            let column = grid.column(*server)?;
+            let title = format!("{} ({})", grid.names.label(*server), grid.role(column));
             frame(
                 "menu",
                 title,
-                board::menu::draw(
+                view::menu::draw(
                     column,
                     &screen.callback(|command| Message::Run(RunMessage::Act(Action::Give(command)))),
                 ),

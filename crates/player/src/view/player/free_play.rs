@@ -1,20 +1,20 @@
 //! Draws free play: the guide's bar, the caption with its offer, the table and the controls.
 
+use replicarium_stage::words::short_name;
+use replicarium_table::advice::Offer;
+use replicarium_table::view::caption::parts_with;
+use replicarium_table::view::verbatim::{verbatim, verbatim_with};
 use yew::prelude::*;
 
 use super::screen::Screen;
 use super::transport;
-use crate::advice::Offer;
 use crate::free_play::FreePlay;
 use crate::free_play::guide::Topic;
 use crate::next_step::NEXT_KEY;
 use crate::player::free_play::{attack_controls, toolbar};
 use crate::player::message::{Control, FreePlayMessage};
-use crate::story::short_name;
-use crate::view::caption::parts_with;
 use crate::view::keyboard;
 use crate::view::terms::{definitions, explained};
-use crate::view::verbatim::{verbatim, verbatim_with};
 
 /// It gets the focus from a control that disappears. A button would take the next Enter for a command.
 pub(super) const CAPTION: &str = ".prompt .caption";
@@ -55,7 +55,7 @@ fn attack_button(screen: &Screen<'_>, Control { id, label, message }: Control) -
 fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let picture = free_play.picture();
     let advice = &picture.table.advice;
-    let names: Vec<String> = picture.table.board.rows.iter().map(|row| short_name(&row.name)).collect();
+    let names: Vec<String> = picture.table.grid.rows.iter().map(|row| short_name(&row.name)).collect();
     let text = |text: &str| verbatim_with(text, &names, explained);
     html! {
         <div class="prompt">

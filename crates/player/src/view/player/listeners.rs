@@ -2,6 +2,7 @@
 
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use replicarium_stage::geometry::Point;
+use replicarium_table::view::media::{REDUCED_MOTION, media};
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{Element, Node};
 use yew::prelude::*;
@@ -11,7 +12,6 @@ use crate::player::Player;
 use crate::player::clicks::{Click, ClickGuard};
 use crate::player::message::{Move, StoryMessage};
 use crate::view::keyboard::press_next;
-use crate::view::media::{REDUCED_MOTION, media};
 
 /// A click on a dialog itself is one on its backdrop, which closes it.
 const CONTROLS: &str = "button, a, label, summary, .sheet, dialog";

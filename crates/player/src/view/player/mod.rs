@@ -14,6 +14,8 @@ use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use replicarium_stage::geometry::Point;
 use replicarium_stage::view::Stage;
+use replicarium_table::opening::NOT_LOADED;
+use replicarium_table::view;
 use web_sys::{File, FileList};
 use yew::prelude::*;
 
@@ -21,15 +23,14 @@ use self::screen::{Callbacks, Nodes, Screen};
 use self::story::{STAGE, TABLES};
 use super::history::HISTORY;
 use super::keyboard::FocusKeeper;
+use super::pictures;
 use super::saved_run::{SavedRun, tab};
 use super::shared_run::SharedRun;
 use super::time_slice::{NextSlice, time_slice};
-use super::{board, pictures};
 use crate::action::Button;
 use crate::free_play::FreePlay;
 use crate::free_play::saved::Record;
 use crate::options::Options;
-use crate::parts::NOT_LOADED;
 use crate::player::effect::{Effect, Report};
 use crate::player::message::{Message, RunMessage, SearchMessage};
 use crate::player::story::Story;
@@ -101,7 +102,7 @@ pub(crate) struct PlayerView {
 
 fn environment(props: &Props) -> Environment {
     Environment {
-        reduces_motion: super::media::prefers_reduced_motion(),
+        reduces_motion: view::media::prefers_reduced_motion(),
         is_covered: props.is_covered,
         time_slice: || Box::new(time_slice()),
         tasks: sheets::GUIDE.get().map(|part| part.tasks),
@@ -315,9 +316,9 @@ impl PlayerView {
     /// Draws what moves between two renderings.
     fn paint(&mut self, player: &Player) {
         let Some(timeline) = player.mode().timeline() else { return };
-        if let Some((table, root)) = player.mode().table().zip(self.nodes.board.cast()) {
+        if let Some((table, root)) = player.mode().table().zip(self.nodes.grid.cast()) {
             let now = player.mode().free_play().map_or(timeline.session.now(), FreePlay::shown_time);
-            board::flights::move_all(&root, table, now);
+            view::flights::move_all(&root, table, now);
         } else if let Some((story, part)) = player.mode().story().zip(STAGE.get()) {
             (part.paint)(&mut self.stage, story.run());
         }

@@ -32,7 +32,7 @@ pub(super) fn offer(ctx: &Context<PlayerView>) {
 }
 
 fn take(view: &PlayerView, mode: &Mode) -> Option<Drawing> {
-    let stage = if mode.table().is_some() { view.nodes.board.cast::<Element>()? } else { view.stage.element()? };
+    let stage = if mode.table().is_some() { view.nodes.grid.cast::<Element>()? } else { view.stage.element()? };
     let root = stage.closest(".player").ok()??;
     let parts: Vec<_> = PARTS.into_iter().filter_map(|part| root.query_selector(part).ok()?).collect();
     let surroundings = Surroundings { parts: &parts, omitted: Some(STAGE_CONTROLS), margin: MARGIN };

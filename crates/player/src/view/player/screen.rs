@@ -1,22 +1,23 @@
 //! What the player's views draw from, and the pieces that they share.
 
+use replicarium_table::grid::request::Request;
+use replicarium_table::view::BackupRequest;
+use replicarium_table::{Table, view};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::Input;
-use crate::board::request::Request;
 use crate::parts::Part;
 use crate::player::Player;
 use crate::player::message::{Control, Message};
-use crate::table::{Table, is_table_story};
-use crate::view::board::{self, BackupRequest};
+use crate::subject::is_table_story;
 use crate::view::loading;
 use crate::view::shared_run::SharedRun;
 
 #[derive(Default)]
 pub(super) struct Nodes {
     pub(super) root: NodeRef,
-    pub(super) board: NodeRef,
+    pub(super) grid: NodeRef,
     pub(super) timeline: NodeRef,
 }
 
@@ -42,7 +43,7 @@ pub(super) struct Screen<'a> {
     pub(super) run: &'a SharedRun,
     pub(super) nodes: &'a Nodes,
     pub(super) callbacks: &'a Callbacks,
-    pub(super) services: Option<board::ServiceViews>,
+    pub(super) services: Option<view::ServiceViews>,
 }
 
 /// A list from which one option is chosen.
@@ -73,16 +74,16 @@ impl Screen<'_> {
         // The story of a backup has that column's buttons, but nothing else of free play.
         let is_example =
             self.player.mode().story().is_some_and(|story| is_table_story(&story.run().session().scenario().slug));
-        board::draw(
+        view::draw(
             table,
-            &self.nodes.board,
-            board::Controls {
+            &self.nodes.grid,
+            view::Controls {
                 request: Some(&self.callbacks.request),
                 backup,
                 services: self.services,
                 adds_website: is_free_play && !is_example,
                 sets_write_rules: is_free_play && !is_example,
-                ..board::Controls::default()
+                ..view::Controls::default()
             },
         )
     }

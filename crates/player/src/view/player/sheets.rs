@@ -1,6 +1,8 @@
 //! Draws the dialogs that ask before work is lost, and the one that ends the guide.
 
 use replicarium_engine::text::listed;
+use replicarium_table::view::verbatim::verbatim;
+use replicarium_table::view::{SERVICE_VIEWS, ServiceViews};
 use yew::prelude::*;
 
 use super::screen::Screen;
@@ -8,8 +10,6 @@ use crate::parts::{part, with_reader};
 use crate::player::dialog::Sheet;
 use crate::player::task::{TASKS, Tasks};
 use crate::view::backup_question;
-use crate::view::board::{SERVICE_VIEWS, ServiceViews};
-use crate::view::verbatim::verbatim;
 
 #[derive(Clone, Copy)]
 pub(super) struct GuidePart {

@@ -1,12 +1,12 @@
 //! The controls that move a run through time, or take it elsewhere.
 
 use replicarium_stage::view::placed;
+use replicarium_table::time::milliseconds;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::screen::{Choice, Screen};
 use crate::action::Button;
-use crate::pace::milliseconds;
 use crate::player::context::SPEEDS;
 use crate::player::message::{Control, Message, RunMessage};
 use crate::timeline::Timeline;

@@ -2,12 +2,12 @@
 
 use replicarium_session::{LinkError, Session};
 use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
+use replicarium_stage::words::{list, short_name};
 use yew::prelude::*;
 
 use super::props::{Host, OwnDemo, Props};
 use crate::demo::snippet::{Site, Target};
 use crate::options::STORY_SERVERS_LIMIT;
-use crate::story::{list, short_name};
 use crate::view::copy_field::Field;
 
 fn site() -> Site {

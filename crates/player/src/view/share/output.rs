@@ -12,7 +12,6 @@ use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
 use crate::demo::library::Stored;
 use crate::demo::omission::Omission;
-use crate::table;
 use crate::view::time_slice::{NextSlice, time_slice};
 
 pub(super) enum Message {
@@ -65,7 +64,8 @@ impl Component for Output {
             steps: draft.steps.len(),
             left_out: draft.steps.iter().filter(|step| step.problem(&run).is_some()).count(),
             wants_steps: true,
-            is_table: table::has_room(&session.view()).then_some(draft.is_table.unwrap_or(ctx.props().run.is_table)),
+            is_table: replicarium_table::has_room(&session.view())
+                .then_some(draft.is_table.unwrap_or(ctx.props().run.is_table)),
             status: String::new(),
         }
     }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, CopyCount};
-use replicarium_player::table::backup::BackupTask;
 use replicarium_session::Session;
+use replicarium_table::backup_task::BackupTask;
 
 use crate::act::{Act, Dialog, Draft, PlaybackAct};
 use crate::design::{self, Design, Software};

@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
-use replicarium_player::table::backup::{BackupQuestion, BackupTask};
+use replicarium_table::backup_task::{BackupQuestion, BackupTask};
 
 use crate::act::spacetime::View;
 use crate::act::{Act, BranchAct, Dialog, RestartAct};

@@ -4,10 +4,11 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::world::Command;
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::scene::Topology;
+use replicarium_table::origin::ADDED_SERVERS_LIMIT;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::action::{Action, Button, SERVERS_LIMIT, is_service};
+use crate::action::{Action, Button, is_service};
 use crate::advice::stage::NextPress;
 use crate::player::message::{Control, Message, RunMessage, SearchMessage, StoryMessage};
 use crate::player::story::Story;
@@ -59,7 +60,7 @@ impl Actions<'_> {
                     if let Some((label, action)) = write { { act(label, action) } }
                     if has(Button::Read) && !is_service(view) { { act(read, Action::Read) } }
                     if has(Button::Add) && !is_table && run.scene().topology != Topology::Pair {
-                        if view.servers.len() < SERVERS_LIMIT { { act("Add a server", Action::AddServer) } } else { { screen.button(Control::new("add", "Add a server", no_room()), false) } }
+                        if view.servers.len() < ADDED_SERVERS_LIMIT { { act("Add a server", Action::AddServer) } } else { { screen.button(Control::new("add", "Add a server", no_room()), false) } }
                     }
                     { self.promotion() }
                     if has(Button::Restore) { { act("Restore", Action::Restore) } }
@@ -148,5 +149,5 @@ fn tallies(all: &[Tally]) -> Html {
 }
 
 fn no_room() -> Message {
-    Message::Notice(format!("This view has room for {SERVERS_LIMIT} servers. The lab has room for more."))
+    Message::Notice(format!("This view has room for {ADDED_SERVERS_LIMIT} servers. The lab has room for more."))
 }

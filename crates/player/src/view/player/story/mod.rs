@@ -13,6 +13,10 @@ use replicarium_stage::requests;
 use replicarium_stage::scene::{Scene, Topology};
 use replicarium_stage::view::diagrams::{self, Diagrams};
 use replicarium_stage::view::{Controls, Stage};
+use replicarium_table::Overview;
+use replicarium_table::caption::Tone;
+use replicarium_table::grid::request::Request;
+use replicarium_table::view::caption;
 use yew::prelude::*;
 
 use self::actions::Actions;
@@ -21,18 +25,16 @@ use super::Input;
 use super::screen::Screen;
 use crate::action::{Action, Button};
 use crate::advice::stage::{NextPress, OPENING, Suggestion};
-use crate::board::request::Request;
 use crate::options::Captions;
+use crate::overview::Narrated as _;
 use crate::parts::part;
 use crate::player::message::{Message, RunMessage, StoryMessage};
 use crate::player::mode::Mode;
 use crate::player::story::{MakeTable, NARRATION, Narration, Story};
 use crate::run::Run;
 use crate::source::STORIES;
-use crate::story::Tone;
-use crate::table::Overview;
+use crate::view::history;
 use crate::view::style::with_styles;
-use crate::view::{caption, history};
 use crate::walkthrough::Walkthrough;
 
 /// The stage and the narrator.

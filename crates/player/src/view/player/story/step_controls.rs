@@ -1,13 +1,13 @@
 //! The caption and the controls of a story.
 
 use replicarium_scenario::Scenario;
+use replicarium_table::view::caption;
 use yew::prelude::*;
 
 use crate::action::Button;
 use crate::player::message::{Message, Move, RunMessage, SearchMessage, StoryMessage};
 use crate::searched::is_rerun;
 use crate::source::STORIES;
-use crate::view::caption;
 use crate::view::player::screen::Screen;
 use crate::view::save::Save;
 use crate::view::search::FIX;

@@ -1,0 +1,55 @@
+//! The table of any run, with the narrator's summary in its caption.
+
+mod caption;
+
+use replicarium_session::Session;
+use replicarium_table::advice::Advice;
+use replicarium_table::monitor::Monitor;
+use replicarium_table::result::ClientResult;
+use replicarium_table::verdicts::Verdicts;
+use replicarium_table::wait::Wait;
+use replicarium_table::{Overview, UndoState};
+
+use crate::run::Run;
+
+/// The ways to make an [`Overview`].
+pub trait Narrated {
+    /// The present moment of a run.
+    fn of(session: &Session) -> Self;
+    /// The same, with the advice that needs *Undo*. It keeps the `earlier` verdicts if they still hold.
+    fn with(session: &Session, earlier: &Verdicts, undo: &UndoState) -> Self;
+    /// The same without the advice and the marks, which could give an exercise's answer away.
+    fn of_exercise(session: &Session, earlier: &Verdicts) -> Self;
+    /// Like its stage, a story's table shows zones only if they matter.
+    fn of_story(run: &Run) -> Self;
+}
+
+impl Narrated for Overview {
+    fn of(session: &Session) -> Self {
+        Self::with(session, &Verdicts::default(), &UndoState::default())
+    }
+
+    fn with(session: &Session, earlier: &Verdicts, undo: &UndoState) -> Self {
+        Self::build(session, earlier, undo, caption::of)
+    }
+
+    fn of_exercise(session: &Session, earlier: &Verdicts) -> Self {
+        let mut overview = Self::with(session, earlier, &UndoState::default());
+        overview.table.advice = Advice::default();
+        overview.table.monitor = overview.table.monitor.map(Monitor::without_marks);
+        overview
+    }
+
+    fn of_story(run: &Run) -> Self {
+        let mut overview = Self::with(run.session(), run.verdicts(), &UndoState::default());
+        overview.table.monitor = overview.table.monitor.map(Monitor::without_marks);
+        for column in &mut overview.table.grid.columns {
+            column.zone.take_if(|_| !run.scene().detail.zones);
+        }
+        overview.table.highlight(run.highlights());
+        overview.table.results = run.scene().clients.iter().filter_map(ClientResult::of).collect();
+        // The scene knows whether the story is about heartbeats.
+        overview.table.waits = Wait::of_scene(run.scene());
+        overview
+    }
+}

@@ -1,0 +1,98 @@
+//! What the visitor can do next. Whatever is broken comes first, with the action that helps and its risk.
+//!
+//! [`remedy`] says how to repair a cluster, for every view. Each view adds what to try with its own controls.
+
+pub mod next;
+pub mod remedy;
+pub mod service;
+mod situation;
+
+use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_engine::world::Command;
+use serde::{Deserialize, Serialize};
+
+pub use self::situation::Situation;
+use crate::claim::TableClaim;
+
+/// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rescue {
+    pub file: String,
+    pub server: ServerId,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Step {
+    Give(Command),
+    /// Commands that help only together, as one action.
+    GiveAll(Vec<Command>),
+    Rescue(Rescue),
+    /// Takes back a kill, and stays at the guide's step.
+    UndoKill,
+    /// Leaves a replay.
+    BackToNow,
+    WriteTwice(String),
+    /// Makes a backup, after asking if the old one has the last copy of a file.
+    BackUp,
+    /// Restores a file, after asking if that would undo writes.
+    Restore(FileId),
+    TryPairs,
+    /// Searches for an attack with at most so many kills.
+    Attack(usize),
+    /// Applies the attack's fix, and repeats the attack.
+    Fix,
+    EndAttack,
+    /// Sums up the guide.
+    Recap,
+}
+
+/// A button beside the advice.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Offer {
+    pub label: String,
+    pub step: Step,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Advice {
+    pub text: String,
+    /// What the text states about the files.
+    pub claims: Vec<TableClaim>,
+    pub offer: Option<Offer>,
+    /// Whether the advice repairs something that is broken.
+    pub is_remedy: bool,
+    /// Whether the moment for its offer would soon be over, so that the run should pause.
+    pub is_fleeting: bool,
+    /// The command whose control in the table gets a ring.
+    pub meant: Option<Command>,
+}
+
+impl Advice {
+    pub fn hint(text: impl Into<String>) -> Self {
+        Self { text: text.into(), ..Self::default() }
+    }
+
+    pub fn offer(text: impl Into<String>, label: impl Into<String>, command: Command) -> Self {
+        Self::with_step(text, label, Step::Give(command.clone())).pointing_at(command)
+    }
+
+    pub fn with_step(text: impl Into<String>, label: impl Into<String>, step: Step) -> Self {
+        Self { offer: Some(Offer { label: label.into(), step }), ..Self::hint(text) }
+    }
+
+    /// Begins the text with a claim.
+    pub fn after_claim(mut self, claim: TableClaim) -> Self {
+        self = self.after(&claim.sentence());
+        self.claims.push(claim);
+        self
+    }
+
+    /// Begins the text with a sentence.
+    pub fn after(self, sentence: &str) -> Self {
+        Self { text: format!("{sentence} {}", self.text).trim().to_owned(), ..self }
+    }
+
+    pub fn pointing_at(self, command: Command) -> Self {
+        Self { meant: Some(command), ..self }
+    }
+}

@@ -1,0 +1,114 @@
+//! What the caption says about a service.
+
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::text::listed;
+use replicarium_engine::world::{Command, EventKind, ServiceOption};
+use replicarium_session::Session;
+use replicarium_stage::words::short_name;
+
+use crate::grid::service::{InstanceState, Service, noun, title};
+use crate::origin::given;
+use crate::verdicts::{Outage, Verdict};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ServiceFact {
+    Down,
+    AwaitsFailover {
+        has_visitors: bool,
+    },
+    Starting,
+    LacksFile(String),
+    /// The visitors can't reach these active instances.
+    CutOff(Vec<ServerId>),
+    Overloaded {
+        active: Vec<ServerId>,
+        has_standby: bool,
+    },
+    /// It was a standby when the last action struck the active instance.
+    TookOver(ServerId),
+    /// It has started since the last action struck the active instance.
+    Replaced(ServerId),
+    /// The last action has made these share the load.
+    Shared(Vec<ServerId>),
+    Reads(ReadTarget),
+    Runs {
+        active: Vec<ServerId>,
+        standbys: Vec<ServerId>,
+    },
+}
+
+impl ServiceFact {
+    pub(super) fn of(service: &Service, verdict: &Verdict, session: &Session) -> Self {
+        let active = service.servers(InstanceState::Active);
+        let standbys = service.servers(InstanceState::Standby);
+        match &verdict.outage {
+            Some(Outage::Starting) => Self::Starting,
+            Some(Outage::Other) => Self::Down,
+            Some(Outage::FailingOver) => Self::AwaitsFailover { has_visitors: service.calls_per_second > 0 },
+            Some(Outage::LacksFile) => Self::LacksFile(service.reads.clone().unwrap_or_default()),
+            Some(Outage::CutOff(servers)) => Self::CutOff(servers.clone()),
+            None if verdict.is_overloaded() => Self::Overloaded { active, has_standby: !standbys.is_empty() },
+            None => match given(session).next_back() {
+                Some(Command::SetService { options, .. }) => match options[..] {
+                    [ServiceOption::ReadFrom(_)] => Self::Reads(service.read_from),
+                    [ServiceOption::Mode(_)] if active.len() > 1 => Self::Shared(active),
+                    _ => Self::Runs { active, standbys },
+                },
+                _ => Self::succession(service, session).unwrap_or(Self::Runs { active, standbys }),
+            },
+        }
+    }
+
+    /// Who has taken the place of an active instance that the last action has struck.
+    pub fn succession(service: &Service, session: &Session) -> Option<Self> {
+        let last = session.commands()[..session.given()].last().filter(|last| last.command.is_fault())?;
+        let [active] = service.servers(InstanceState::Active)[..] else { return None };
+        let own_group = session.world().group_of(service.id).filter(|_| !service.shares_load)?;
+        let incidents = session.events().incidents();
+        let mut is_new = false;
+        for event in &incidents[incidents.partition_point(|event| event.at < last.at)..] {
+            match event.kind {
+                EventKind::InstancesPlaced { file, .. } if file == service.id => is_new = true,
+                EventKind::Promoted { server, group, .. } if group == own_group && server == active => {
+                    return Some(if is_new { Self::Replaced(active) } else { Self::TookOver(active) });
+                }
+                _ => {}
+            }
+        }
+        None
+    }
+
+    pub(super) fn is_trouble(&self) -> bool {
+        matches!(self, Self::Down | Self::LacksFile(_) | Self::CutOff(_) | Self::Overloaded { .. })
+    }
+
+    pub(super) fn sentence(&self, name: &str) -> String {
+        let subject = title(name);
+        match self {
+            Self::Starting => format!("{subject} is starting."),
+            Self::Down => format!("{subject} is down."),
+            Self::AwaitsFailover { has_visitors: true } => "Visitors wait until the silence is noticed.".to_owned(),
+            Self::AwaitsFailover { .. } => "The standby takes over once the silence is noticed.".to_owned(),
+            Self::LacksFile(file) => format!("{subject} is down, because it can't read {}.", short_name(file)),
+            Self::CutOff(servers) => {
+                format!("{subject} is down for its visitors, who can't reach {}.", listed(servers))
+            }
+            Self::Overloaded { active, has_standby: true } => {
+                format!("Visitors queue at {}, while the standby does nothing.", listed(active))
+            }
+            Self::Overloaded { active, .. } => format!("More visitors come than {} can serve.", listed(active)),
+            Self::TookOver(server) => format!("The standby on {server} took over. That is a failover."),
+            Self::Replaced(server) => format!("{subject} was down until a new instance started on {server}."),
+            Self::Shared(servers) => format!("{} share the visitors. That is redundancy for speed.", listed(servers)),
+            Self::Reads(ReadTarget::Primary) => format!("Each instance of {} reads from the primary.", noun(name)),
+            Self::Reads(ReadTarget::Nearest) => format!("Each instance of {} reads the nearest copy.", noun(name)),
+            Self::Reads(ReadTarget::Any) => format!("Each instance of {} reads any copy.", noun(name)),
+            Self::Runs { active, standbys } if standbys.is_empty() => format!("{subject} runs on {}.", listed(active)),
+            Self::Runs { active, standbys } => {
+                let stand = if standbys.len() == 1 { "stands" } else { "stand" };
+                format!("{subject} runs on {}, and {} {stand} by.", listed(active), listed(standbys))
+            }
+        }
+    }
+}

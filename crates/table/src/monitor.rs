@@ -1,0 +1,91 @@
+//! What the table shows of its services while their visitors come, and what trials say about them.
+
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::ledger::{ServiceTrouble, ServiceVerdict};
+use replicarium_session::Session;
+
+use crate::grid::service::Service;
+use crate::grid::{Grid, service};
+use crate::transfer::Transfer;
+use crate::verdicts::Verdicts;
+use crate::visitors;
+use crate::visitors::{Queue, Visitors};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Monitor {
+    /// Those of [`Board::shown_service`].
+    pub visitors: Visitors,
+    /// For each service.
+    pub queues: Vec<Vec<Queue>>,
+    pub dots: Vec<Transfer>,
+    pub verdicts: Verdicts,
+    /// A mark could give an exercise's answer away.
+    has_marks: bool,
+}
+
+/// A server whose kill has stopped or overloaded a service in a trial.
+pub struct Mark<'a> {
+    service: &'a str,
+    pub trouble: &'a ServiceTrouble,
+}
+
+impl Mark<'_> {
+    pub fn title(&self) -> &'static str {
+        if self.trouble.verdict == ServiceVerdict::Down { "single point of failure" } else { "no spare capacity" }
+    }
+
+    /// What the kill would do, as a clause.
+    pub fn consequence(&self) -> String {
+        let name = service::noun(self.service);
+        match self.trouble {
+            ServiceTrouble { lacks_file: true, .. } => format!("a kill leaves {name} without its file"),
+            ServiceTrouble { verdict: ServiceVerdict::Down, .. } => format!("a kill stops {name}"),
+            _ => format!("a kill overloads {name}"),
+        }
+    }
+}
+
+impl Grid {
+    pub fn has_traffic(&self) -> bool {
+        self.services.iter().any(|service| service.calls_per_second > 0)
+    }
+
+    /// The service whose visitors are shown.
+    pub fn shown_service(&self) -> Option<&Service> {
+        self.services.iter().find(|service| service.calls_per_second > 0).or(self.services.first())
+    }
+}
+
+impl Monitor {
+    /// None without a service.
+    pub fn of(session: &Session, grid: &Grid, verdicts: &Verdicts) -> Option<Self> {
+        let shown = grid.shown_service()?;
+        Some(Self {
+            visitors: Visitors::of(shown, verdicts.get(&shown.name)?, session),
+            queues: grid.services.iter().map(|service| visitors::queues(service, session)).collect(),
+            dots: visitors::dots(session),
+            verdicts: verdicts.clone(),
+            has_marks: true,
+        })
+    }
+
+    pub fn without_marks(self) -> Self {
+        Self { has_marks: false, ..self }
+    }
+
+    pub fn without_dots(self) -> Self {
+        Self { dots: Vec::new(), ..self }
+    }
+
+    /// The worst that the kill of a server has done.
+    pub fn mark(&self, server: ServerId) -> Option<Mark<'_>> {
+        if !self.has_marks {
+            return None;
+        }
+        let marks = self.verdicts.rows().filter_map(|row| {
+            let point = row.single_points.iter().find(|point| point.server == server)?;
+            Some(Mark { service: &row.name, trouble: &point.trouble })
+        });
+        marks.max_by_key(|mark| mark.trouble.verdict)
+    }
+}

@@ -1,0 +1,77 @@
+//! Faults that were only tried, in a copy of the world.
+
+use std::rc::Rc;
+
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::Command;
+
+use crate::grid::row::FileRow;
+
+/// Files are given by name. One that is in none of the lists has no verdict yet.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Trial {
+    pub killed: Vec<ServerId>,
+    /// The servers with another fault, and the words below their names.
+    pub disturbed: Vec<(ServerId, &'static str)>,
+    /// No server has their latest version afterwards.
+    pub lost: Vec<String>,
+    /// They still have copies, but an acknowledged write is gone.
+    pub outdated: Vec<String>,
+    pub surviving: Vec<String>,
+    pub stoppage: Option<Stoppage>,
+}
+
+/// A service that is still down or overloaded once a failover has had its time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Stoppage {
+    pub service: String,
+    pub is_overload: bool,
+}
+
+impl Trial {
+    /// The words below the name of a server that the trial strikes.
+    pub fn fault_of(&self, server: ServerId) -> Option<&'static str> {
+        let disturbed = || self.disturbed.iter().find(|(other, _)| *other == server).map(|(_, words)| *words);
+        self.killed.contains(&server).then_some("if killed").or_else(disturbed)
+    }
+}
+
+/// The trials that the table shows.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ShownTrials {
+    pub passed: Vec<Trial>,
+    /// The one whose servers are dimmed.
+    pub current: Option<Trial>,
+    /// The steps of an attack so far, or how far its search has come.
+    pub attack: Vec<String>,
+}
+
+/// One command of an attack, and the copies after it.
+#[derive(Clone, Debug)]
+pub struct AttackStep {
+    pub label: String,
+    /// If it is a write that its client never saw succeed, the servers that have it in the end.
+    pub unacknowledged_on: Option<Vec<ServerId>>,
+    pub rows: Vec<Rc<FileRow>>,
+    pub trial: Trial,
+}
+
+/// The last acknowledged write that an attack takes from a file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Loss {
+    pub file: String,
+    /// The beginning of its contents, if they are a text.
+    pub text: Option<String>,
+    pub is_whole_file: bool,
+    pub is_in_backup: bool,
+}
+
+/// A change with which the cluster has survived an attack.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Fix {
+    /// It completes a sentence, as in "keep 3 copies of draft.txt".
+    pub description: String,
+    pub commands: Vec<Command>,
+    /// A sentence about its price.
+    pub cost: String,
+}

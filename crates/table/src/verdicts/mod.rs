@@ -1,0 +1,209 @@
+//! The engine's verdict on each service. Every row, caption, mark and piece of advice about a service comes from here.
+//!
+//! A verdict takes trials, which take longer than a frame. So it is kept while its [`Basis`] stays the same.
+
+mod basis;
+mod cure;
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span, Time};
+use replicarium_engine::world::ledger::{ServiceRecovery, ServiceRow, ServiceVerdict, SinglePoint};
+use replicarium_engine::world::{Advice, Command, Duty, OperationKind, View};
+use replicarium_session::Session;
+
+use self::basis::Basis;
+
+/// Queues drain and routers learn without any change of the basis. So a verdict is tried again after this time, and
+/// then ever more rarely.
+const SHORTEST_LIFE: Span = Span::from_millis(250);
+const LONGEST_LIFE: Span = Span::from_millis(4_000);
+
+/// Why a service is down, as far as a picture can show it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Outage {
+    /// It has just been added.
+    Starting,
+    /// A standby is going to end it.
+    FailingOver,
+    LacksFile,
+    /// The visitors can't reach these active instances.
+    CutOff(Vec<ServerId>),
+    Other,
+}
+
+/// The verdict on one service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Verdict {
+    pub row: ServiceRow,
+    /// None unless it is down.
+    pub outage: Option<Outage>,
+    /// The active instances that its visitors can reach.
+    pub active: Vec<ServerId>,
+    pub standbys: Vec<ServerId>,
+    /// The engine's advice against an outage or an overload. If there are several steps, they help only together.
+    pub cure: Vec<Advice>,
+}
+
+/// The verdicts on the services of a run at one moment.
+#[derive(Clone, Debug, Default)]
+pub struct Verdicts(Option<Rc<Tried>>);
+
+#[derive(Debug)]
+struct Tried {
+    all: Vec<Verdict>,
+    basis: Basis,
+    /// Since when the basis is known to be the same.
+    since: Time,
+    at: Time,
+    /// The commands that were tried against a single point of failure.
+    reliefs: RefCell<Vec<Relief>>,
+}
+
+#[derive(Debug)]
+struct Relief {
+    command: Command,
+    server: ServerId,
+    helps: bool,
+}
+
+impl PartialEq for Verdicts {
+    fn eq(&self, other: &Self) -> bool {
+        self.all() == other.all()
+    }
+}
+
+impl Eq for Verdicts {}
+
+impl Verdicts {
+    /// The verdicts of a run that is now as `view` shows it.
+    #[must_use]
+    pub fn of(session: &Session, view: &View) -> Self {
+        Self::default().updated(session, view)
+    }
+
+    /// The same, but without new trials if these verdicts still hold.
+    #[must_use]
+    pub fn updated(&self, session: &Session, view: &View) -> Self {
+        if view.services.is_empty() {
+            return Self::default();
+        }
+        let now = session.now();
+        let basis = Basis::of(session, view);
+        let since = match &self.0 {
+            Some(earlier) if earlier.basis == basis && earlier.at <= now => {
+                if now < earlier.expiry() && !earlier.is_overtaken(session, view) {
+                    return self.clone();
+                }
+                earlier.since
+            }
+            _ => now,
+        };
+        let all = session.service_rows().into_iter().map(|row| Verdict::of(row, session, view)).collect();
+        Self(Some(Rc::new(Tried { all, basis, since, at: now, reliefs: RefCell::default() })))
+    }
+
+    /// Each service's line in the ledger.
+    pub fn rows(&self) -> impl Iterator<Item = &ServiceRow> {
+        self.all().iter().map(|verdict| &verdict.row)
+    }
+
+    pub fn all(&self) -> &[Verdict] {
+        self.0.as_ref().map_or(&[], |tried| &tried.all)
+    }
+
+    pub fn get(&self, service: &str) -> Option<&Verdict> {
+        self.all().iter().find(|verdict| verdict.row.name == service)
+    }
+
+    /// Whether the kill of a service's single point of failure would do less harm after a command.
+    pub fn is_relief(&self, session: &Session, service: &str, point: &SinglePoint, command: &Command) -> bool {
+        let Some(tried) = &self.0 else { return false };
+        let mut reliefs = tried.reliefs.borrow_mut();
+        if let Some(known) = reliefs.iter().find(|known| known.command == *command && known.server == point.server) {
+            return known.helps;
+        }
+        let helps = cure::is_relief(session, service, point, command);
+        reliefs.push(Relief { command: command.clone(), server: point.server, helps });
+        helps
+    }
+
+    pub fn tried_at(&self) -> Option<Time> {
+        self.0.as_ref().map(|tried| tried.at)
+    }
+}
+
+impl Tried {
+    /// Calls race with a request that creates or deletes their file, so the verdict changes before the basis does.
+    fn is_overtaken(&self, session: &Session, view: &View) -> bool {
+        let world = session.world();
+        let is_overtaken = |verdict: &Verdict| {
+            let file = world.describe_service(&verdict.row.name).and_then(|service| service.reads);
+            let mut pending = view.operations.iter().filter(|one| Some(one.file) == file && one.ended.is_none());
+            let rival = if verdict.is_down() { OperationKind::Write } else { OperationKind::Delete };
+            let is_down =
+                || world.service_trouble(&verdict.row.name).is_some_and(|one| one.verdict == ServiceVerdict::Down);
+            pending.any(|operation| operation.kind == rival) && is_down() != verdict.is_down()
+        };
+        self.all.iter().any(is_overtaken)
+    }
+
+    fn expiry(&self) -> Time {
+        let age = self.at.since(self.since);
+        self.at + (age + age + age).clamp(SHORTEST_LIFE, LONGEST_LIFE)
+    }
+}
+
+impl Verdict {
+    fn of(row: ServiceRow, session: &Session, view: &View) -> Self {
+        let world = session.world();
+        let service = world.describe_service(&row.name).expect("a row is about a service");
+        let (unreachable, active): (Vec<ServerId>, Vec<ServerId>) =
+            service.active.into_iter().partition(|server| is_cut_from_visitors(*server, view));
+        // A lone instance that replaces a killed one is no standby, although it begins as one.
+        let standbys = if service.wanted == Some(1) { Vec::new() } else { standbys(&row.name, view) };
+        let is_ended_by_failover =
+            || world.lasting_service_trouble(&row.name).is_none_or(|trouble| trouble.verdict != ServiceVerdict::Down);
+        let outage = if row.verdict != ServiceVerdict::Down {
+            None
+        } else if row.recovery == Some(ServiceRecovery::ByItself) && world.is_service_starting(&row.name) {
+            Some(Outage::Starting)
+        } else if active.is_empty() && !standbys.is_empty() && is_ended_by_failover() {
+            Some(Outage::FailingOver)
+        } else if !active.is_empty() && world.service_trouble(&row.name).is_some_and(|trouble| trouble.lacks_file) {
+            Some(Outage::LacksFile)
+        } else if unreachable.is_empty() {
+            Some(Outage::Other)
+        } else {
+            Some(Outage::CutOff(unreachable))
+        };
+        Self { cure: cure::steps(&row), row, outage, active, standbys }
+    }
+
+    pub fn is_down(&self) -> bool {
+        self.row.verdict == ServiceVerdict::Down
+    }
+
+    pub fn is_overloaded(&self) -> bool {
+        self.row.verdict == ServiceVerdict::Overloaded
+    }
+
+    /// Whether every visitor gets a page.
+    pub fn serves_all(&self) -> bool {
+        self.row.verdict < ServiceVerdict::Overloaded
+    }
+}
+
+fn standbys(service: &str, view: &View) -> Vec<ServerId> {
+    let is_suspected = |id: ServerId| view.servers.iter().any(|server| server.id == id && server.suspected);
+    let instances = view.services.iter().filter(|one| one.name == service).flat_map(|one| &one.instances);
+    let waiting = instances.filter(|instance| instance.duty == Duty::StandsBy).map(|instance| instance.server);
+    waiting.filter(|server| !is_suspected(*server) && !is_cut_from_visitors(*server, view)).collect()
+}
+
+/// The visitors' calls come from the first client.
+pub fn is_cut_from_visitors(server: ServerId, view: &View) -> bool {
+    let ends = [NodeId::Client(ClientId(1)), server.into()];
+    view.client_cuts.iter().any(|link| link.cut && ends.contains(&link.first) && ends.contains(&link.second))
+}

@@ -1,0 +1,185 @@
+//! Draws what travels, and moves it: out of its cell, along its lane, and into the receiver's cell.
+
+use replicarium_engine::sim::Time;
+use replicarium_stage::geometry::Point;
+use replicarium_stage::progress;
+use replicarium_stage::view::placed;
+use web_sys::{DomRect, Element};
+use yew::prelude::*;
+
+use super::contents::{chip, hue, mark};
+use super::focus_grid::all;
+use super::label::{Label, stack};
+use super::lanes::{Lane, across, column};
+use super::media::prefers_reduced_motion;
+use crate::Table;
+use crate::grid::Grid;
+use crate::payload::Payload;
+use crate::time::milliseconds;
+use crate::transfer::{Place, Transfer};
+
+/// The shares of a flight between a cell and the lane.
+const DEPARTURE: f64 = 0.15;
+const LANDING: f64 = 0.25;
+/// With reduced motion, a transfer rests this far along its way.
+const RESTING_SHARE: f64 = 0.55;
+/// The height of a lifted badge, as a share of the lanes from their top. `traffic.css` has the same.
+const LIFTED: f64 = 0.4;
+
+pub fn draw(table: &Table) -> Html {
+    let flight = |transfer: &Transfer| {
+        let Transfer { from, to, payload, .. } = transfer;
+        let has_label = table.has_labels() || transfer.is_badge();
+        let is_leftward = column(&table.grid, *to) < column(&table.grid, *from);
+        let class = classes!(
+            transfer.file.map(hue),
+            transfer.is_doomed.then_some("is-doomed"),
+            is_leftward.then_some("is-leftward")
+        );
+        let recent = transfer.file.map(|file| table.grid.recent(file)).unwrap_or_default();
+        let arrow = if transfer.is_doomed {
+            "✗"
+        } else if is_leftward {
+            "←"
+        } else {
+            "→"
+        };
+        html! { <div {class}>if has_label { { chip(payload, recent) }<small class="board-arrow">{ arrow }</small> } else { { mark(payload) } }</div> }
+    };
+    let dot = |dot: &Transfer| html! { <i class={classes!((dot.payload == Payload::Ok).then_some("is-answer"), dot.is_doomed.then_some("is-doomed"))} /> };
+    html! {
+        <>
+            <div class="board-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div>
+            if table.monitor.is_some() { <div class="board-calls" aria-hidden="true">{ for table.dots().iter().map(dot) }</div> }
+        </>
+    }
+}
+
+/// Moves the transfers to where they are now. This runs in every frame, so it bypasses Yew.
+pub fn move_all(sheet: &Element, table: &Table, now: Time) {
+    // A story's strip of requests stands above the table.
+    progress::advance(&sheet.closest(".player").ok().flatten().unwrap_or_else(|| sheet.clone()), now);
+    if table.transfers.is_empty() && table.dots().is_empty() {
+        return;
+    }
+    let Some(layout) = Layout::of(sheet, &table.grid) else { return };
+    let is_still = prefers_reduced_motion();
+    let elements = all(sheet, ".board-messages > *");
+    // Everything is measured before anything moves, so that the browser lays the page out only once.
+    let label = |(element, transfer): (&Element, &Transfer)| {
+        let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { flown_share(transfer, now) });
+        let mut label = Label { centre, ..Label::of(element) };
+        layout.pass_acks(&mut label, transfer);
+        label.keep_within(&layout.sheet);
+        // It must not cover the client, which stands before the lanes.
+        label.centre.x = label.centre.x.max(layout.lanes.left() + label.width / 2.0);
+        label
+    };
+    let mut labels: Vec<Label> = elements.iter().zip(&table.transfers).map(label).collect();
+    if table.has_labels() {
+        stack(&mut labels);
+    }
+    // Percentages stay right in a scaled slide, and nearly so when a paused table is resized.
+    let dots = all(sheet, ".board-calls > *");
+    let of_dots = dots.iter().zip(table.dots().iter().map(|dot| layout.position(dot, flown_share(dot, now))));
+    for (element, centre) in elements.iter().zip(labels.iter().map(|label| label.centre)).chain(of_dots) {
+        let x = 100.0 * (centre.x - layout.sheet.left()) / layout.sheet.width();
+        let y = 100.0 * (centre.y - layout.sheet.top()) / layout.sheet.height();
+        placed::set(element, "inset", &format!("{y:.2}% auto auto {x:.2}%"));
+    }
+}
+
+fn flown_share(transfer: &Transfer, now: Time) -> f64 {
+    let flown = milliseconds(transfer.lost.unwrap_or(now).min(now).since(transfer.sent));
+    (flown / milliseconds(transfer.arrives.since(transfer.sent)).max(0.001)).min(1.0)
+}
+
+/// Where the table's parts are in the window.
+struct Layout<'a> {
+    grid: &'a Grid,
+    sheet: DomRect,
+    lanes: DomRect,
+    /// The heights between which rows are in sight.
+    rows_top: f64,
+    rows_bottom: f64,
+    /// One cell of each row.
+    cells: Vec<Element>,
+    roles: Vec<Element>,
+    ack_panels: Vec<Label>,
+}
+
+fn between(from: Point, to: Point, share: f64) -> Point {
+    Point { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }
+}
+
+impl<'a> Layout<'a> {
+    fn of(sheet: &Element, grid: &'a Grid) -> Option<Self> {
+        let part = |selector| Some(sheet.query_selector(selector).ok()??.get_bounding_client_rect());
+        Some(Self {
+            grid,
+            sheet: sheet.get_bounding_client_rect(),
+            lanes: part(".board-lanes")?,
+            rows_top: part(".board-top")?.bottom(),
+            rows_bottom: sheet.parent_element()?.get_bounding_client_rect().bottom(),
+            cells: all(sheet, ":not(.board-service) > .board-file + .board-place"),
+            roles: all(sheet, ".board-role"),
+            ack_panels: all(sheet, ".board-acks").iter().map(Label::of).collect(),
+        })
+    }
+
+    fn middle(&self, place: Place) -> Option<f64> {
+        let share = across(self.grid, place, 0.5)?;
+        Some(self.lanes.left() + share * self.lanes.width())
+    }
+
+    fn cell(&self, transfer: &Transfer, place: Place) -> Option<Point> {
+        let row = self.grid.shown_rows().position(|row| Some(row.file) == transfer.file)?;
+        let y = Label::of(self.cells.get(row)?).centre.y.max(self.rows_top).min(self.rows_bottom);
+        Some(Point { x: self.middle(place)?, y })
+    }
+
+    /// What a primary sends passes beside its acks, on the receiver's side.
+    fn pass_acks(&self, label: &mut Label, transfer: &Transfer) {
+        let Some(sender) = self.middle(transfer.from).filter(|_| transfer.payload != Payload::Ack) else { return };
+        if let Some(panel) = self.ack_panels.iter().find(|panel| panel.spans(sender)) {
+            label.pass_beside(panel, self.middle(transfer.to) > Some(sender));
+        }
+    }
+
+    /// The badge comes from above the old primary, which hands nothing over.
+    fn badge(&self, transfer: &Transfer, share: f64) -> Option<Point> {
+        let start = Point { x: self.middle(transfer.from)?, y: self.lanes.top() + LIFTED * self.lanes.height() };
+        let mut end = Label::of(self.roles.get(column(self.grid, transfer.to)?)?).centre;
+        if self.grid.has_roles_in_cells()
+            && let Some(row) = self.grid.shown_rows().position(|row| transfer.brings_badge_of(row))
+        {
+            end.y = Label::of(self.cells.get(row)?).centre.y.max(self.rows_top).min(self.rows_bottom);
+        }
+        Some(Point { x: between(start, end, share).x, y: between(start, end, share.powi(3)).y })
+    }
+
+    fn position(&self, transfer: &Transfer, share: f64) -> Point {
+        if transfer.is_badge()
+            && let Some(point) = self.badge(transfer, share)
+        {
+            return point;
+        }
+        let lane = Lane::between(self.grid, transfer.from, transfer.to);
+        let on_lane = |share: f64| {
+            let Point { x, y } = lane.at(share);
+            Point {
+                x: self.lanes.left() + x / 100.0 * self.lanes.width(),
+                y: self.lanes.top() + y / 100.0 * self.lanes.height(),
+            }
+        };
+        let source = self.cell(transfer, transfer.from).filter(|_| transfer.payload.is_data());
+        let target = self.cell(transfer, transfer.to).filter(|_| transfer.enters_cell);
+        let start = if source.is_some() { DEPARTURE } else { 0.0 };
+        let end = if target.is_some() { 1.0 - LANDING } else { 1.0 };
+        match (source, target) {
+            (Some(cell), _) if share < start => between(cell, on_lane(0.0), share / DEPARTURE),
+            (_, Some(cell)) if share > end => between(on_lane(1.0), cell, (share - end) / LANDING),
+            _ => on_lane((share - start) / (end - start)),
+        }
+    }
+}

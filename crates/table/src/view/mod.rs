@@ -1,0 +1,131 @@
+//! The table of free play, which the lab shows too. `static/placeholder/placeholder.html` has the same markup,
+//! so that both share `board.css`.
+
+pub mod caption;
+mod cell;
+mod contents;
+mod controls;
+pub mod flights;
+mod focus_grid;
+mod head;
+mod label;
+mod lanes;
+pub mod media;
+pub mod menu;
+mod notes;
+pub mod overview;
+mod results;
+mod row;
+mod row_props;
+mod service_row;
+pub mod verbatim;
+mod visitors;
+
+use replicarium_engine::world::Command;
+use yew::prelude::*;
+
+pub use self::controls::BackupRequest;
+pub use self::controls::{Controls, OfferedButton, ServiceViews};
+use self::focus_grid::FocusGrid;
+use self::row::FileRowView;
+use self::verbatim::verbatim;
+use crate::Table;
+use crate::advice::{Advice, Offer, Step};
+use crate::grid::request::{ADD_SERVER, Request};
+use crate::grid::write_rules::{ChangedRule, WriteRules};
+use crate::transfer::Place;
+
+pub const STYLES: &str = concat!(include_str!("board.css"), include_str!("traffic.css"), include_str!("services.css"));
+
+/// So many rows are always in sight, and need no line of warnings.
+const FEW_FILES: usize = 2;
+/// The class of the control that the advice means.
+const MEANT: &str = "is-meant";
+/// The type of the data in a drag of a copy.
+pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
+
+pub const SERVICE_VIEWS: ServiceViews = ServiceViews { rows: service_row::rows, visitors: visitors::draw };
+
+pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
+    let grid = &table.grid;
+    let has_count = grid.is_adjustable();
+    let has_backup_column = table.backup_age.is_some();
+    let files = grid.services.len() + grid.shown_rows().count();
+    let frames = grid.columns.iter().map(|column| html! { <div class={classes!(head::column_class(table, column), head::mark_class(table, column), column.is_highlighted.then_some("is-highlighted"))} /> });
+    let frames = frames.chain(has_backup_column.then(|| html! { <div class="is-backup" /> }));
+    let roles = grid.has_roles_in_cells().then_some(grid.roles);
+    let meant = table.advice.meant.as_ref();
+    let rows = grid.shown_rows().map(|row| {
+        let watched_at = (table.watched == Some(row.file)).then_some(table.actions);
+        let is_being_backed_up =
+            table.transfers.iter().any(|one| one.to == Place::Backup && one.file == Some(row.file));
+        let awaits_badge = table.transfers.iter().any(|one| one.brings_badge_of(row));
+        html! {
+            <FileRowView key={row.file.0} row={row.clone()} {roles} {awaits_badge} {has_count} names={grid.names.clone()} request={controls.request.cloned()}
+                {has_backup_column} {is_being_backed_up} trial={table.trials.current.clone()}
+                backup={controls.backup.cloned()} meant={meant.cloned()} {watched_at} />
+        }
+    });
+    html! {
+        <>
+            <>{ controls.services.map(|views| (views.visitors)(table, controls)) }</>
+            <FocusGrid class={classes!("board", (!has_count).then_some("fixed-copies"), table.is_client_highlighted.then_some("highlights-client"))} columns={lanes::widths(grid)} rows={files}>
+                <div class="board-sheet" ref={root}>
+                    <div class="board-top">{ lanes::draw(table) }{ head::draw(table, controls) }</div>
+                    <div class="board-body">
+                        <div class="board-frames">{ for frames }</div>
+                        <div class="board-rows"><>{ controls.services.map(|views| (views.rows)(table, controls)) }</><>{ for rows }</></div>
+                    </div>
+                    { flights::draw(table) }
+                </div>
+            </FocusGrid>
+            <p class="unseen" data-testid="above-table">{ results::in_words(table) }</p>
+            { controls.request.map(|request| foot(table, request, controls)) }
+        </>
+    }
+}
+
+fn foot(table: &Table, request: &Callback<Request>, controls: Controls<'_>) -> Html {
+    let lock = controls.lock(&ADD_SERVER);
+    let website = table.grid.new_website().filter(|_| controls.adds_website);
+    let is_short = table.grid.shown_rows().count() <= FEW_FILES;
+    let warnings = table.grid.warnings();
+    // A long list scrolls.
+    let tabindex = (!is_short && !warnings.is_empty()).then_some("0");
+    let is_offered = matches!(table.advice.meant, Some(Command::AddServer { .. }));
+    let onclick = request.reform(|_| Request::Give(ADD_SERVER));
+    html! {
+        <div class="board-foot">
+            <p class={classes!("board-warnings", is_short.then_some("unseen"))} {tabindex} data-testid="warnings">{ verbatim(&warnings) }</p>
+            if let Some(legend) = table.legend.clone() { <p class="board-legend" data-testid="table-legend">{ legend }</p> }
+            <>{ table.grid.write_rules.as_ref().filter(|_| controls.sets_write_rules).map(|rules| write_rules(rules, request)) }</>
+            if let Some(add) = website {
+                <button type="button" class="board-add add-website" aria-disabled={controls.lock(&add)} data-testid="add-website" onclick={request.reform(move |_| Request::Give(add.clone()))}>{ "Add a website" }</button>
+            }
+            <button type="button" class={classes!("board-add", is_offered.then_some("is-offered"))} aria-disabled={lock} data-testid="add" {onclick}>{ "Add a server" }</button>
+        </div>
+    }
+}
+
+fn write_rules(rules: &WriteRules, request: &Callback<Request>) -> Html {
+    let gives = |command: &Command| {
+        let command = command.clone();
+        request.reform(move |_| Request::Give(command.clone()))
+    };
+    let changed = |ChangedRule { label, reset }: &ChangedRule| {
+        html! { <button type="button" class="board-setting" aria-label={format!("Drop the rule: {label}")} data-testid="drop-rule" onclick={gives(reset)}>{ format!("{label} ✕") }</button> }
+    };
+    html! {
+        <>
+            <>{ for rules.changed.iter().map(changed) }</>
+            <button type="button" class="board-setting" role="switch" aria-checked={rules.waits_for_acks.to_string()} data-testid="waits-for-acks" onclick={gives(&rules.toggle)}>{ "Writes wait for acks" }</button>
+        </>
+    }
+}
+
+/// The button that follows the advice.
+pub fn offer(advice: &Advice, follow: &Callback<Step>) -> Option<Html> {
+    let Offer { label, step } = advice.offer.clone()?;
+    let onclick = follow.reform(move |_| step.clone());
+    Some(html! { <button type="button" class="next" data-testid="offer" {onclick}>{ label }</button> })
+}

@@ -1,0 +1,148 @@
+//! A file's row. It is drawn again only when that file has changed.
+
+use replicarium_engine::text::{listed, visible};
+use replicarium_engine::world::{Command, CopyCount};
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::contents::hue;
+use super::row_props::Props;
+use super::{DRAGGED_COPY, MEANT, Request, cell};
+use crate::grid::row::Status;
+use crate::trial::Trial;
+
+/// A name with more characters gets smaller type and a second line.
+const SHORT_NAME: usize = 12;
+
+/// What a trial would do to a file.
+#[derive(Clone, Copy)]
+enum TrialVerdict {
+    Lost,
+    Outdated,
+    Survives,
+    Open,
+}
+
+impl TrialVerdict {
+    fn of(name: &String, trial: &Trial) -> Self {
+        let lists = [(&trial.lost, Self::Lost), (&trial.outdated, Self::Outdated), (&trial.surviving, Self::Survives)];
+        lists.into_iter().find(|(names, _)| names.contains(name)).map_or(Self::Open, |(_, verdict)| verdict)
+    }
+}
+
+#[function_component]
+pub(super) fn FileRowView(props: &Props) -> Html {
+    let row = &props.row;
+    let is_dragging = use_state_eq(|| false);
+    let element = use_node_ref();
+    use_effect_with((element.clone(), props.watched_at), |(element, watched_at)| {
+        watched_at.and_then(|_| reveal(&element.cast()?));
+    });
+    let in_trial =
+        props.trial.as_ref().map(|trial| TrialVerdict::of(&row.name, trial)).filter(|_| row.status != Status::Deleted);
+    let ondragstart = {
+        let is_dragging = is_dragging.clone();
+        move |event: DragEvent| {
+            // Some browsers start no drag without data.
+            event.data_transfer().and_then(|data| data.set_data(DRAGGED_COPY, "copy").ok());
+            is_dragging.set(true);
+        }
+    };
+    let cells: Html = row.cells.iter().map(|one| cell::on_server(props, one, *is_dragging)).collect();
+    let class = classes!(
+        "board-row",
+        hue(row.file),
+        is_dragging.then_some("is-dragging"),
+        matches!(in_trial, Some(TrialVerdict::Lost | TrialVerdict::Outdated)).then_some("would-be-lost")
+    );
+    html! {
+        <div {class} ref={element} role="row" {ondragstart} ondragend={move |_| is_dragging.set(false)}>
+            <div class="board-file">
+                { header(props, in_trial) }
+                if props.has_count { { count(props) } }
+            </div>
+            <>{ cells }</>
+            if props.has_backup_column { { cell::in_backup(props) } }
+        </div>
+    }
+}
+
+fn header(props: &Props, in_trial: Option<TrialVerdict>) -> Html {
+    let Props { row, request, names, meant, .. } = props;
+    let name = visible(&row.name).to_string();
+    let holders: Vec<String> = row.holders.iter().map(|server| names.label(*server)).collect();
+    let content = html! {
+        <>
+            <b dir="auto" translate="no" class={(name.chars().count() > SHORT_NAME).then_some("is-long")}>{ name.clone() }</b>
+            { tally(props, in_trial) }
+            if !holders.is_empty() && in_trial.is_none() { <span class="unseen">{ format!("stored on {}", listed(&holders)) }</span> }
+        </>
+    };
+    let id = format!("file-{name}");
+    let Some(request) = request else {
+        return html! { <div role="rowheader" tabindex="-1"><div class="board-name" data-testid={id}>{ content }</div></div> };
+    };
+    let is_meant = matches!(meant, Some(Command::Delete { file }) if *file == row.name);
+    let onclick = row.request_of_name().map(|open| request.reform(move |_| open.clone()));
+    html! {
+        <div role="rowheader">
+            <button type="button" tabindex="-1" class={classes!("board-name", is_meant.then_some(MEANT))} aria-haspopup="dialog" data-testid={id} {onclick}>{ content }</button>
+        </div>
+    }
+}
+
+fn count(Props { row, request, .. }: &Props) -> Html {
+    let name = visible(&row.name).to_string();
+    let wanted = match row.wanted {
+        Some(CopyCount::EveryServer) => "all".to_owned(),
+        Some(CopyCount::Exactly(count)) => count.to_string(),
+        None => row.placed.len().to_string(),
+    };
+    let step = |sign: &'static str, label: &str, command: Result<Command, String>| {
+        let class = command.is_err().then_some("at-limit");
+        let onclick = request.as_ref()?.reform(move |_| Request::from(command.clone()));
+        Some(html! {
+            <button type="button" tabindex="-1" {class} aria-label={format!("{label} copies of {name}")} aria-description={format!("now {wanted}")}
+                data-testid={format!("{label}-{name}")} {onclick}>{ sign }</button>
+        })
+    };
+    html! {
+        <div class="board-count" role="gridcell" tabindex={request.is_none().then_some("-1")}>
+            { step("−", "fewer", row.fewer()) }
+            <b data-testid={format!("wanted-{name}")}>{ wanted.clone() }</b>
+            { step("+", "more", row.more()) }
+        </div>
+    }
+}
+
+/// The row's result. During a trial, that is what would become of the file.
+fn tally(Props { row, names, .. }: &Props, in_trial: Option<TrialVerdict>) -> Html {
+    let say = |class: &'static str, text: String| {
+        html! { <small {class} data-testid={format!("tally-{}", visible(&row.name))}>{ text }</small> }
+    };
+    let tone = match row.status {
+        Status::Safe if row.corrupt_copies() > 0 => "risk",
+        Status::Safe if row.unfinished_change().is_none() => "safe",
+        Status::Unavailable if row.has_survived && row.holders.len() > 1 => "safe",
+        Status::Safe | Status::BeingWritten | Status::Deleted => "quiet",
+        Status::AtRisk | Status::Unavailable | Status::NotAcknowledged => "risk",
+        Status::NotStored | Status::WriteLost | Status::Lost => "bad",
+    };
+    match in_trial {
+        Some(TrialVerdict::Lost) => say("bad", "would be lost".to_owned()),
+        Some(TrialVerdict::Outdated) => say("bad", "would lose a write".to_owned()),
+        Some(TrialVerdict::Survives) => say("safe", "would survive".to_owned()),
+        Some(TrialVerdict::Open) if row.exists() => say("quiet", "under attack".to_owned()),
+        Some(TrialVerdict::Open) | None => say(tone, names.apply(row.verdict())),
+    }
+}
+
+/// Scrolls only the table, since a figure must not move the page around it.
+fn reveal(row: &Element) -> Option<()> {
+    let grid = row.closest(".board").ok()??;
+    let top = grid.query_selector(".board-top").ok()??.get_bounding_client_rect().bottom();
+    let place = row.last_element_child()?.get_bounding_client_rect();
+    let below = (place.bottom() - grid.get_bounding_client_rect().bottom()).max(0.0).ceil();
+    grid.scroll_by_with_x_and_y(0.0, below.min(place.top() - top));
+    Some(())
+}
