@@ -3,10 +3,17 @@
 mod story_claim;
 mod topic;
 
+use std::ops::Range;
+
 use replicarium_scenario::StoryStep;
 
 pub use self::story_claim::StoryClaim;
 pub use self::topic::Topic;
+
+/// The characters of the table's first line, which has one outcome.
+pub const HEADLINE_LIMIT: usize = 60;
+/// The characters of its second line, which has the rest of the caption and the advice.
+pub const DETAIL_LIMIT: usize = 110;
 
 /// How a part of a caption is emphasized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,6 +70,48 @@ impl Caption {
         self.parts.iter().map(|(_, text)| text.as_str()).collect()
     }
 
+    /// Its first sentence.
+    #[must_use]
+    pub fn headline(&self) -> Self {
+        self.slice(0..self.headline_end())
+    }
+
+    /// What follows its first sentence.
+    #[must_use]
+    pub fn rest(&self) -> Self {
+        self.slice(self.headline_end() + 1..usize::MAX)
+    }
+
+    /// The offset of the space after the first sentence, or else the length of the text.
+    fn headline_end(&self) -> usize {
+        let text = self.text();
+        let ends_sentence = |end: &usize| text[..*end].ends_with(['.', '?', '!', '…']);
+        let end = if self.topic == Topic::Step {
+            text.match_indices(' ').map(|(offset, _)| offset).find(ends_sentence)
+        } else {
+            // A file's name may have a period and a space, so only a space between two parts counts.
+            self.spans().filter(|(.., part)| *part == " ").map(|(offset, ..)| offset).find(ends_sentence)
+        };
+        end.unwrap_or(text.len())
+    }
+
+    /// The parts with their offsets in the text.
+    fn spans(&self) -> impl Iterator<Item = (usize, Tone, &str)> {
+        self.parts.iter().scan(0, |end, (tone, part)| {
+            let start = *end;
+            *end += part.len();
+            Some((start, *tone, part.as_str()))
+        })
+    }
+
+    fn slice(&self, bytes: Range<usize>) -> Self {
+        let parts = self.spans().filter_map(|(offset, tone, part)| {
+            let [start, end] = [bytes.start, bytes.end].map(|bound| bound.saturating_sub(offset).min(part.len()));
+            (start < end).then(|| (tone, part[start..end].to_owned()))
+        });
+        Self { topic: self.topic, parts: parts.collect(), claims: Vec::new() }
+    }
+
     /// How long it takes to read, in milliseconds: a moment to notice it, then about 250 words a minute.
     pub fn reading_ms(&self) -> f64 {
         let characters = u32::try_from(self.text().chars().count()).unwrap_or(u32::MAX);
@@ -94,5 +143,30 @@ impl Caption {
     pub fn then(&mut self, text: &str) -> &mut Self {
         self.parts.push((Tone::Plain, text.to_owned()));
         self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_headline_is_the_first_sentence_with_its_tones() {
+        let mut caption = Caption::plain(Topic::Summary, "Dr. No.txt is ");
+        caption.parts.push((Tone::Bad, "lost.".to_owned()));
+        assert_eq!(caption.headline(), caption);
+        assert_eq!(caption.rest().parts, []);
+
+        let headline = caption.clone();
+        caption.sentence(Tone::Good, "a.txt survives.").say("Why?");
+        assert_eq!(caption.headline(), headline);
+        assert_eq!(caption.rest().text(), "a.txt survives. Why?");
+        assert_eq!(caption.rest().parts[0].0, Tone::Good);
+    }
+
+    #[test]
+    fn an_authored_step_is_split_within_its_parts() {
+        let caption = Caption::plain(Topic::Step, "S1 has “a.txt”. Kill it.");
+        assert_eq!([caption.headline().text(), caption.rest().text()], ["S1 has “a.txt”.", "Kill it."]);
     }
 }
