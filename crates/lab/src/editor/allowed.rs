@@ -73,7 +73,9 @@ fn chip(form: &Form<'_>, name: &str) -> Html {
             change(move |manuscript| {
                 let mut names = manuscript.entries("allow.commands").to_vec();
                 names.retain(|one| one.said() != name);
-                names.extend(is_on.then_some(Field::Text(name)));
+                if is_on {
+                    names.push(Field::Text(name));
+                }
                 manuscript.set("allow.commands", Field::List(names));
             })
         })

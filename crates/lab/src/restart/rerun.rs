@@ -27,7 +27,9 @@ pub(super) fn with_policy(
         Err(conflict) => return out.error(conflict),
     };
     let mut description: Vec<String> = changes.iter().map(|(key, value)| format!("{key} = {value}")).collect();
-    description.extend((added_servers > 0).then(|| counted(added_servers as u64, "more server")));
+    if added_servers > 0 {
+        description.push(counted(added_servers as u64, "more server"));
+    }
     let scenario = Arc::new(scenario);
     // Switching the protocol can move other settings, which an exercise may have locked.
     if let Some(reason) = locks.on(&Act::Restart(RestartAct::WithSetting(Arc::clone(&scenario), String::new()))) {

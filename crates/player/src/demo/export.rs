@@ -114,7 +114,9 @@ impl Exporter {
             }
             Phase::Filtering { commands } => {
                 let refused = commands - session.commands().len();
-                self.omissions.extend((refused > 0).then_some(Omission::RefusedCommands(refused)));
+                if refused > 0 {
+                    self.omissions.push(Omission::RefusedCommands(refused));
+                }
                 self.start_checking(&session)?;
             }
             Phase::Checking => {

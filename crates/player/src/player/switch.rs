@@ -89,7 +89,7 @@ impl Player {
             Purpose::Rerun | Purpose::Fixed => Beginning::WithoutSteps,
         };
         self.leave_mode();
-        let judge = self.environment.judge.filter(|_| self.context.options.history);
+        let judge = if self.context.options.history { self.environment.judge } else { None };
         let story = (narration.begin)(session, source, judge, beginning, &mut self.context);
         self.mode = if matches!(beginning, Beginning::Failure) { Mode::Failure(story) } else { Mode::Story(story) };
     }

@@ -70,8 +70,10 @@ impl Run {
     fn shortest_wait(&self) -> Option<Span> {
         let countdowns = self.scene().cards.iter().filter_map(|card| card.countdown.as_ref()?.draining_length());
         // Under a workload there is always a queue.
-        let queues = self.scene().queues.iter().filter(|_| !has_workload(&self.session));
-        countdowns.chain(queues.map(ServiceQueue::service_time)).min()
+        if has_workload(&self.session) {
+            return countdowns.min();
+        }
+        countdowns.chain(self.scene().queues.iter().map(ServiceQueue::service_time)).min()
     }
 
     /// Whether time slows down for the coordinator's heartbeats: only while there is a caption to read beside them.

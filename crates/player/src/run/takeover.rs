@@ -24,9 +24,9 @@ impl Run {
     pub(crate) fn take_over(&mut self, action: Action) -> Result<(), CommandError> {
         let is_write = action.is_write() && !is_service(&self.view);
         let command = action.command(&self.session, &self.view);
-        let end = takeover_time(&self.session).is_none().then_some(Command::EndPlan);
+        let has_taken_over = takeover_time(&self.session).is_some();
         let is_idle = !self.narrator.is_following() && !self.session.is_followed_by_commands();
-        if is_write && end.is_none() && self.scene().protocol.has(Property::AnswersLocally) && is_idle {
+        if is_write && has_taken_over && self.scene().protocol.has(Property::AnswersLocally) && is_idle {
             // Two writes that a visitor makes one after the other would otherwise be concurrent even without a fault.
             self.session.advance(self.session.now() + BETWEEN_WRITES);
         }
@@ -35,7 +35,8 @@ impl Run {
         if has_set_up && self.session.now() == self.session.start() && self.narrator.number() == 0 {
             self.session.advance(self.session.now() + Span::from_micros(1));
         }
-        let operation = self.apply_all(end.into_iter().chain([command]))?;
+        let commands = if has_taken_over { vec![command] } else { vec![Command::EndPlan, command] };
+        let operation = self.apply_all(commands)?;
         // The second of two writes at once is meant to be seen waiting.
         let is_second = self.awaited.is_some_and(|write| write.elapsed_ms == 0.0);
         if is_write && !is_second {

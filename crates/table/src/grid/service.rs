@@ -214,9 +214,11 @@ pub fn noun(name: &str) -> String {
 impl Grid {
     /// The command that adds a website, which reads the first file. None if there is a service already.
     pub fn new_website(&self) -> Option<Command> {
+        if !self.services.is_empty() {
+            return None;
+        }
         let file = self.files().find(|row| row.exists()).map(|row| row.name.clone());
         let options = vec![ServiceOption::Reads(file), ServiceOption::Capacity(Some(CAPACITY))];
-        let add = Command::AddService { service: WEBSITE.to_owned(), instances: 1, servers: Vec::new(), options };
-        self.services.is_empty().then_some(add)
+        Some(Command::AddService { service: WEBSITE.to_owned(), instances: 1, servers: Vec::new(), options })
     }
 }

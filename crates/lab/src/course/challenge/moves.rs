@@ -300,7 +300,9 @@ impl Moves<'_> {
             "zone_outage" | "zone_return" => {
                 let mut zones: Vec<ZoneId> = Vec::new();
                 for zone in servers().map(|server| server.zone) {
-                    zones.extend((!zones.contains(&zone)).then_some(zone));
+                    if !zones.contains(&zone) {
+                        zones.push(zone);
+                    }
                 }
                 let offers = zones.into_iter().filter_map(|zone| Some(faults::power(zone, view)?.command));
                 offers.filter(|command| name_of(command) == name).collect()

@@ -156,7 +156,9 @@ impl Adjustments {
         }
         for (_, noun) in SKIPPABLE {
             let count = self.skipped.iter().filter(|skipped| **skipped == noun).count();
-            notes.extend((count > 0).then(|| format!("Left out of the plan: {}.", counted(count as u64, noun))));
+            if count > 0 {
+                notes.push(format!("Left out of the plan: {}.", counted(count as u64, noun)));
+            }
         }
         if is_switch {
             notes.extend(without_effect(old, &new));
@@ -186,7 +188,9 @@ fn without_effect(old: &Scenario, new: &Scenario) -> Option<String> {
     let protocol = new.settings.policy.description();
     let mut count = |noun: &str, is_idle: &dyn Fn(&Command) -> bool| {
         let count = new.plan.iter().filter(|timed| is_idle(&timed.command)).count();
-        idle.extend((count > 0).then(|| counted(count as u64, noun)));
+        if count > 0 {
+            idle.push(counted(count as u64, noun));
+        }
     };
     count("planned promotion", &|command| {
         matches!(command, Command::Promote { .. } | Command::TakeOver { .. }) && !protocol.has_leader()

@@ -41,7 +41,7 @@ fn is_preset(system: System, key: &str) -> bool {
 
 fn control(setting: &replicarium_systems::Setting, configuration: &Configuration) -> Setting {
     let now = configuration.text(setting.name);
-    let unlisted = Some(now).filter(|now| !setting.choices.contains(now));
+    let unlisted = if setting.choices.contains(&now) { None } else { Some(now) };
     Setting {
         key: format!("system.{}", setting.name),
         label: setting.name.to_owned(),

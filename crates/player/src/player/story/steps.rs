@@ -67,7 +67,7 @@ impl Story {
     }
 
     pub(super) fn go(&mut self, to: Move, context: &mut Context) {
-        let current = self.steps.as_ref().filter(|_| self.has_begun).map(Walkthrough::index);
+        let current = if self.has_begun { self.steps.as_ref().map(Walkthrough::index) } else { None };
         let target = match to {
             Move::PlayAll if self.walkthrough().is_some_and(Walkthrough::is_over) => Some(0),
             Move::PlayAll if self.is_between_steps() => current,

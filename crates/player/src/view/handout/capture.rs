@@ -108,7 +108,7 @@ impl Capture {
     }
 
     fn consider(&mut self, ctx: &Context<Self>, drawing: Option<Drawing>) {
-        let drawing = drawing.filter(|_| !self.shows(".loading"));
+        let drawing = if self.shows(".loading") { None } else { drawing };
         let earlier = std::mem::replace(&mut self.candidate, drawing);
         if let Some(drawing) = self.candidate.take_if(|drawing| earlier.as_ref() == Some(drawing)) {
             let url = ObjectUrl::from(drawing.to_svg());

@@ -84,10 +84,12 @@ fn draw(screen: &Screen<'_>, story: &Story, stage: &Stage) -> Html {
     let run = story.run();
     let is_narrated = player.options().captions == Captions::Narrated;
     let is_failure = matches!(player.mode(), Mode::Failure(_));
-    let suggestion = story.suggestion().filter(|_| is_narrated);
+    let suggestion = if is_narrated { story.suggestion() } else { None };
     let next = suggestion.map(|suggestion| &suggestion.step);
     let mut buttons = player.options().buttons_for(run);
-    buttons.extend(is_failure.then_some(Button::Steps));
+    if is_failure {
+        buttons.push(Button::Steps);
+    }
     let above = match story.walkthrough() {
         Some(steps) if is_narrated => step_controls::caption(steps, player.playback().is_announced),
         _ => narration(screen, story, suggestion),
@@ -153,7 +155,7 @@ fn notices(screen: &Screen<'_>, story: &Story) -> Html {
     // A step can replay the story with other settings, and the picture alone wouldn't show that.
     let has_reruns = story.walkthrough().is_some_and(Walkthrough::has_several_runs);
     let scenario = story.run().session().scenario();
-    let variation = scenario.variation.filter(|_| has_reruns && screen.player.notice().is_none());
+    let variation = if has_reruns && screen.player.notice().is_none() { scenario.variation } else { None };
     let rerun = variation.and_then(|number| scenario.tries.get(number.checked_sub(1)?)).map(|one| &one.title);
     html! {
         <div class={classes!("notices", has_reruns.then_some("reruns"))} role="status">
