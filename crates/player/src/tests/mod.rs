@@ -2,6 +2,7 @@
 
 mod captions;
 mod claims;
+mod cuts;
 mod demo;
 mod guide;
 mod hints;

@@ -1,6 +1,8 @@
 //! The table of a cluster: a column for each server, and a row for each service and file.
 
 pub mod column;
+mod cuts;
+mod details;
 pub mod failover;
 pub(crate) mod recent;
 pub mod request;
@@ -12,6 +14,7 @@ pub mod write_rules;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use replicarium_engine::client::ReadTarget;
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{ClientId, Content, FileId, NodeId, ServerId, Span};
@@ -56,6 +59,8 @@ pub struct Grid {
     pub shows_deleted: bool,
     /// The lanes that are drawn even without a message. None if they follow from the rows.
     pub lanes: Option<BTreeSet<[NodeId; 2]>>,
+    /// The lanes whose link is cut in at least one direction, between ends that are alive. Each replaces the intact lane.
+    pub cut_lanes: BTreeSet<[NodeId; 2]>,
 }
 
 /// The ledger's rows, and one for each new file whose write has not reached a server.
@@ -91,10 +96,7 @@ impl Grid {
     }
 
     pub fn of(session: &Session, view: &View) -> Self {
-        Self::with_columns(view.servers.iter().map(|server| Column::of(server, session, view)).collect(), session, view)
-    }
-
-    pub fn with_columns(columns: Vec<Column>, session: &Session, view: &View) -> Self {
+        let columns = details::columns(session, view);
         let backup =
             session.backups().into_iter().next().filter(|backup| backup.point.is_some() && !is_before_backup(session));
         let with_backup = |row: FileRow| {
@@ -119,15 +121,18 @@ impl Grid {
             skipped_by_backup,
             failovers: Vec::new(),
             roles,
-            names: Names::default(),
+            names: session.names(),
             shows_deleted: false,
             lanes: None,
+            cut_lanes: BTreeSet::new(),
         };
         grid.failovers = Failover::all(&grid, session, view);
         Failover::hold_back(&mut grid, session, view);
         let described =
             view.services.iter().filter_map(|one| Some((session.world().describe_service(&one.name)?, one)));
         grid.services = described.map(|(service, one)| Service::of(service, one, view, &grid)).collect();
+        details::add(&mut grid, session, view);
+        grid.cut_lanes = cuts::cut_lanes(&grid, session, view);
         grid
     }
 
@@ -146,16 +151,23 @@ impl Grid {
         lanes
     }
 
-    /// The lanes from the client to each active instance.
-    pub fn lanes_of_services(&self) -> impl Iterator<Item = [NodeId; 2]> {
-        let active = self.services.iter().flat_map(|service| service.servers(InstanceState::Active));
-        active.map(|server| lane(CLIENT, server.into()))
-    }
-
-    /// The lanes from the client to the active instances that it can't reach.
-    pub fn cut_lanes_of_services(&self) -> impl Iterator<Item = [NodeId; 2]> {
-        let unreachable = self.services.iter().flat_map(|service| service.servers(InstanceState::Unreachable));
-        unreachable.map(|server| lane(CLIENT, server.into()))
+    /// The lanes from the client to each active instance, and from there to the copy that it reads for its visitors.
+    pub fn lanes_of_services(&self) -> BTreeSet<[NodeId; 2]> {
+        let mut lanes = BTreeSet::new();
+        for service in &self.services {
+            let file = service.reads.as_ref().and_then(|name| self.row(name));
+            for server in service.servers(InstanceState::Active) {
+                lanes.insert(lane(CLIENT, server.into()));
+                if let Some(row) = file
+                    && let Some(source) = row.primary.or(row.holders.first().copied())
+                    && (source != server && service.calls_per_second > 0)
+                    && (service.read_from == ReadTarget::Primary || !row.has_copy_on(server))
+                {
+                    lanes.insert(lane(server.into(), source.into()));
+                }
+            }
+        }
+        lanes
     }
 
     /// Whether the instances of some service or the copies of some file can change.
@@ -211,7 +223,7 @@ impl Grid {
     pub fn limit(&self, command: &Command) -> Option<String> {
         match command {
             Command::AddServer { .. } if self.columns.len() >= ADDED_SERVERS_LIMIT => Some(format!(
-                "This page has room for {ADDED_SERVERS_LIMIT} servers, dead ones included. Remove one through its menu (⋯), or open the lab."
+                "This page has room for {ADDED_SERVERS_LIMIT} servers, dead ones included. Remove one through its menu (⋮), or open the lab."
             )),
             Command::Write { file, .. }
                 if self.files().filter(|row| row.name != *file).count() >= ADDED_FILES_LIMIT =>

@@ -16,6 +16,7 @@ pub(super) fn add(grid: &mut Grid, run: &Run) {
     let session = run.session();
     if details.hides_routes && run.view().operations.iter().all(|operation| operation.started < session.start()) {
         grid.lanes = Some(BTreeSet::new());
+        grid.cut_lanes.clear();
     }
     for row in grid.rows.iter_mut().map(Rc::make_mut) {
         for cell in &mut row.cells {
