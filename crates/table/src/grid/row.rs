@@ -103,6 +103,8 @@ pub struct FileRow {
     pub cells: Vec<Cell>,
     /// How many copies it should have, if that can be changed.
     pub wanted: Option<CopyCount>,
+    /// How many copies its placement asks for. On a ring, fewer servers are placed until a lost one is replaced.
+    pub planned: usize,
     /// The servers that should have a copy.
     pub placed: Vec<ServerId>,
     /// How many of those have not been killed.
@@ -139,6 +141,7 @@ impl FileRow {
         let is_running = |server: &ServerId| state_of(server) == Some(ServerState::Running);
         let copies: Vec<Option<&CopyView>> =
             view.servers.iter().map(|server| server.copies.iter().find(|copy| copy.file == entry.file)).collect();
+        let factor = if let GroupPlacement::Ring { factor, .. } = description.placement { factor } else { 0 };
         let placed = match description.placement {
             GroupPlacement::Adjustable(servers) => servers,
             _ => entry.copies.iter().map(|(server, _)| *server).collect(),
@@ -150,6 +153,7 @@ impl FileRow {
             status: status(entry, &copies, session, view),
             cells: Vec::new(),
             wanted: description.wanted,
+            planned: placed.len().max(factor),
             places: placed.iter().filter(|server| state_of(server) != Some(ServerState::Killed)).count(),
             placed,
             holders: fresh.filter(is_running).collect(),
@@ -192,9 +196,11 @@ impl FileRow {
                 entry.copies.iter().any(|(server, health)| *server == column.id && *health != CopyHealth::Missing);
             let state = match copy {
                 Some(copy) if is_on_disk => {
-                    let behind = is_behind(column.id).then_some(Flaw::Behind);
-                    let unapplied = is_unapplied(copy, column.id, session).then_some(Flaw::NotApplied);
-                    let flaw = row.flaw(column, copy).or(behind).or(unapplied);
+                    let flaw = match row.flaw(column, copy) {
+                        None if is_behind(column.id) => Some(Flaw::Behind),
+                        None if is_unapplied(copy, column.id, session) => Some(Flaw::NotApplied),
+                        flaw => flaw,
+                    };
                     CellState::Copy { content: copy.content.clone(), flaw }
                 }
                 None if has_deleted(column) => CellState::Deleted,
@@ -299,6 +305,15 @@ impl FileRow {
                 .world()
                 .acknowledged(self.file)
                 .is_some_and(|last| !last.deletes && last.revision.version > version),
+        }
+    }
+
+    /// How many copies it should have, as the table shows that.
+    pub fn wanted_label(&self) -> String {
+        match self.wanted {
+            Some(CopyCount::EveryServer) => "all".to_owned(),
+            Some(CopyCount::Exactly(count)) => count.to_string(),
+            None => self.planned.to_string(),
         }
     }
 
