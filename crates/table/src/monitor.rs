@@ -4,6 +4,7 @@ use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::ledger::{ServiceTrouble, ServiceVerdict};
 use replicarium_session::Session;
 
+use crate::Table;
 use crate::grid::service::Service;
 use crate::grid::{Grid, service};
 use crate::transfer::Transfer;
@@ -11,9 +12,10 @@ use crate::verdicts::Verdicts;
 use crate::visitors;
 use crate::visitors::{Queue, Visitors};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// The bars, queues and dots are painted in every frame. Two monitors that differ only in those are equal.
+#[derive(Clone, Debug)]
 pub struct Monitor {
-    /// Those of [`Board::shown_service`].
+    /// Those of [`Grid::shown_service`].
     pub visitors: Visitors,
     /// For each service.
     pub queues: Vec<Vec<Queue>>,
@@ -22,6 +24,16 @@ pub struct Monitor {
     /// A mark could give an exercise's answer away.
     has_marks: bool,
 }
+
+impl PartialEq for Monitor {
+    fn eq(&self, other: &Self) -> bool {
+        self.visitors.has_same_text(&other.visitors)
+            && self.verdicts == other.verdicts
+            && self.has_marks == other.has_marks
+    }
+}
+
+impl Eq for Monitor {}
 
 /// A server whose kill has stopped or overloaded a service in a trial.
 pub struct Mark<'a> {
@@ -53,6 +65,17 @@ impl Grid {
     /// The service whose visitors are shown.
     pub fn shown_service(&self) -> Option<&Service> {
         self.services.iter().find(|service| service.calls_per_second > 0).or(self.services.first())
+    }
+}
+
+impl Table {
+    /// Brings what the visitors get up to date, and nothing else. Returns whether a text has changed.
+    pub fn follow_visitors(&mut self, session: &Session) -> bool {
+        let Some(monitor) = &mut self.monitor else { return false };
+        let Some(now) = Monitor::of(session, &self.grid, &monitor.verdicts) else { return false };
+        let has_new_text = !now.visitors.has_same_text(&monitor.visitors);
+        *monitor = Monitor { has_marks: monitor.has_marks, ..now };
+        has_new_text
     }
 }
 

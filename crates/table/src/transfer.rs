@@ -13,7 +13,7 @@ use crate::payload::{Payload, file_of};
 /// A snapshot takes no time in the engine. Its files are shown on their way for this long afterwards.
 const BACKUP_FLIGHT: Span = Span::from_millis(20);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Place {
     Client,
     Server(ServerId),
@@ -94,7 +94,10 @@ impl Transfer {
     }
 
     fn to_backup(row: &FileRow, taken: Time) -> Option<Self> {
-        let kept = row.backup.as_ref().filter(|_| !row.protocol.splits_files())?;
+        if row.protocol.splits_files() {
+            return None;
+        }
+        let kept = row.backup.as_ref()?;
         let source = row.primary.iter().chain(&row.holders).find(|server| row.content_on(**server) == Some(kept))?;
         let payload = Payload::Content(kept.clone());
         let plain = Self::new(Place::Server(*source), Place::Backup, payload, taken, taken + BACKUP_FLIGHT);

@@ -1,5 +1,7 @@
 //! What a service's visitors get: the last page, how long each one waited, and the calls under way.
 
+use std::collections::BTreeMap;
+
 use replicarium_engine::client::Outcome;
 use replicarium_engine::replication::{Epoch, Version};
 use replicarium_engine::sim::{Content, NodeId, ServerId, Span, Time};
@@ -17,6 +19,9 @@ const WAITING_BARS: usize = BARS / 4;
 /// The waits that the chart names are those of so many answers.
 const LATEST: usize = 12;
 const DOTS_LIMIT: usize = 40;
+/// The summary is only as exact as its text, so that it doesn't change with every call.
+const WAIT_UNIT: Span = Span::from_millis(10);
+const OUTAGE_UNIT: Span = Span::from_millis(100);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
@@ -63,6 +68,7 @@ pub enum Summary {
         failed: usize,
         of: usize,
     },
+    /// Similar waits are given as one, with `least` equal to `most`.
     Wait {
         least: Span,
         most: Span,
@@ -92,9 +98,8 @@ fn served_at(call: &CallView) -> Option<Time> {
 /// The calls that have ended lately, and those that are under way.
 struct Calls {
     all: Vec<CallView>,
-    newest: Option<(Epoch, Version)>,
-    /// Versions of different files can't be compared.
-    same_file_since: Time,
+    /// When each version of the present file was first served. Versions of different files can't be compared.
+    first_served: BTreeMap<(Epoch, Version), Time>,
 }
 
 fn version(call: &CallView) -> Option<(Epoch, Version)> {
@@ -110,20 +115,24 @@ impl Calls {
         };
         let last_change = session.commands()[..session.given()].iter().rfind(changes_file);
         let same_file_since = last_change.map_or(Time::ZERO, |timed| timed.at);
-        Self { newest: all.iter().filter_map(version).max(), same_file_since, all }
+        let mut first_served = BTreeMap::new();
+        for call in all.iter().filter(|call| call.started >= same_file_since) {
+            if let Some((version, at)) = version(call).zip(served_at(call)) {
+                let first = first_served.entry(version).or_insert(at);
+                *first = at.min(*first);
+            }
+        }
+        Self { all, first_served }
     }
 
     fn answer(&self, call: &CallView) -> Answer {
-        let is_earlier_and_newer = |other: &CallView| {
-            served_at(other).is_some_and(|at| Some(at) <= call.read_started)
-                && version(other) > version(call)
-                && other.started >= self.same_file_since
-        };
+        let is_earlier_and_newer =
+            |(other, at): (&(Epoch, Version), &Time)| Some(*other) > version(call) && Some(*at) <= call.read_started;
         match call.ended {
             None => Answer::Waiting,
             Some(_) if served_at(call).is_none() => Answer::Failed,
             Some(_) if call.is_stale => Answer::Old,
-            Some(_) if version(call) < self.newest && self.all.iter().any(is_earlier_and_newer) => Answer::Old,
+            Some(_) if self.first_served.iter().any(is_earlier_and_newer) => Answer::Old,
             Some(_) => Answer::Served,
         }
     }
@@ -135,6 +144,17 @@ struct Downtime {
     start: Time,
     end: Time,
     is_over: bool,
+}
+
+impl Downtime {
+    fn length(self) -> Span {
+        rounded(self.end.since(self.start), OUTAGE_UNIT)
+    }
+}
+
+fn rounded(span: Span, unit: Span) -> Span {
+    let unit = unit.as_micros();
+    Span::from_micros((span.as_micros() + unit / 2) / unit * unit)
 }
 
 /// The engine's last outage. A write that succeeds ends that too, so those with no served call between them are one.
@@ -190,18 +210,17 @@ impl Visitors {
         let summary = match downtime {
             _ if service.calls_per_second == 0 => Summary::NoVisitors,
             Some(down) if !down.is_over && verdict.is_down() && (has_lost_calls || !is_failing_over) => {
-                Summary::IsDown(down.end.since(down.start))
+                Summary::IsDown(down.length())
             }
-            Some(down) if !down.is_over => Summary::IsSilent(down.end.since(down.start)),
+            Some(down) if !down.is_over => Summary::IsSilent(down.length()),
             Some(down) if down.end >= last_action && bars.iter().any(|bar| bar.is_in_outage) => {
-                let length = down.end.since(down.start);
                 // An outage that is over must not hide that calls still fail.
                 let still_fails =
                     bars.iter().rev().take_while(|bar| !bar.is_in_outage).any(|bar| bar.answer == Answer::Failed);
                 match (still_fails, has_lost_calls) {
                     (true, _) => summarize(calls, &bars),
-                    (_, true) => Summary::WasDown(length),
-                    _ => Summary::WasSilent(length),
+                    (_, true) => Summary::WasDown(down.length()),
+                    _ => Summary::WasSilent(down.length()),
                 }
             }
             _ => summarize(calls, &bars),
@@ -220,6 +239,15 @@ impl Visitors {
         let last_old_text = calls.iter().rfind(|call| recent.answer(call) == Answer::Old).map(|call| call.started);
         Self { page, bars, summary, last_old_text }
     }
+
+    /// How many visitors in the chart got an old text.
+    pub fn old_texts(&self) -> usize {
+        self.bars.iter().filter(|bar| bar.answer == Answer::Old).count()
+    }
+
+    pub(crate) fn has_same_text(&self, other: &Self) -> bool {
+        self.page == other.page && self.summary == other.summary && self.old_texts() == other.old_texts()
+    }
 }
 
 fn summarize(calls: &[CallView], bars: &[Bar]) -> Summary {
@@ -231,7 +259,10 @@ fn summarize(calls: &[CallView], bars: &[Bar]) -> Summary {
     let mut ended: Vec<&CallView> = calls.iter().filter(|call| call.ended.is_some()).collect();
     ended.sort_by_key(|call| call.ended.as_ref().map(|(at, _)| *at));
     let waits = || ended.iter().rev().take(LATEST).filter_map(|call| Some(served_at(call)?.since(call.started)));
-    waits().min().zip(waits().max()).map_or(Summary::NoAnswerYet, |(least, most)| Summary::Wait { least, most })
+    let Some(extremes) = waits().min().zip(waits().max()) else { return Summary::NoAnswerYet };
+    let [least, most] = <[Span; 2]>::from(extremes).map(|wait| rounded(wait, WAIT_UNIT).max(WAIT_UNIT));
+    let is_range = 2 * most.as_micros() > 3 * least.as_micros();
+    Summary::Wait { least: if is_range { least } else { most }, most }
 }
 
 pub fn queues(service: &Service, session: &Session) -> Vec<Queue> {

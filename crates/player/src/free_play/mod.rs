@@ -43,7 +43,9 @@ use crate::undo::{RedoStack, UndoStack};
 /// What is on the screen. It is for drawing, and no decision may read it before [`FreePlay::catch_up`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Picture {
+    /// All that there is to say. The caption shows those that fit.
     pub(crate) claims: Vec<TableClaim>,
+    caption: Caption,
     pub(crate) table: Table,
     pub(crate) topic: Topic,
     /// The step that the guide's bar names.
@@ -53,7 +55,7 @@ pub(crate) struct Picture {
 
 impl Picture {
     pub(crate) fn caption(&self) -> Caption {
-        claim::caption(&self.claims)
+        self.caption.clone()
     }
 }
 
@@ -82,6 +84,8 @@ pub(crate) struct FreePlay {
     later: Option<LaterSteps>,
     /// There are none until the later steps have arrived.
     verdicts: Verdicts,
+    /// Whether the world and the picture wait for new verdicts, whose trials are too slow for a frame.
+    awaits_verdicts: bool,
     needs_save: bool,
     /// The length of the run when it was last shortened, or could not be.
     events_at_last_try: usize,
@@ -95,7 +99,14 @@ impl FreePlay {
     fn with(session: Session, progress: Progress, undo: UndoStack<UndoStep>) -> Self {
         let table = Table::new(&session, &session.view(), Grid::now(&session), Advice::default(), Vec::new());
         let topic = progress.guide.topic;
-        let picture = Picture { claims: Vec::new(), table, topic, shown_topic: topic, is_at_rest: false };
+        let picture = Picture {
+            claims: Vec::new(),
+            caption: claim::caption(&[]),
+            table,
+            topic,
+            shown_topic: topic,
+            is_at_rest: false,
+        };
         let motion = Motion::new(&session);
         let mut free_play = Self {
             session,
@@ -109,6 +120,7 @@ impl FreePlay {
             attack: None,
             later: None,
             verdicts: Verdicts::default(),
+            awaits_verdicts: false,
             needs_save: false,
             events_at_last_try: 0,
         };
@@ -135,18 +147,27 @@ impl FreePlay {
         self.announcer.observe(&self.picture, after_fault);
     }
 
-    /// The time of the run that the table shows. During an attack, that is a copy.
+    /// The run that the table shows. During an attack, that is a copy.
+    fn shown_session(&self) -> &Session {
+        self.attack.as_ref().and_then(AttackRun::session).unwrap_or(&self.session)
+    }
+
     pub(crate) fn shown_time(&self) -> Time {
-        self.attack.as_ref().and_then(AttackRun::played_session).unwrap_or(&self.session).now()
+        self.shown_session().now()
     }
 
     pub(crate) fn timeline(&self) -> Timeline<'_> {
         Timeline { session: &self.session, horizon: self.motion.horizon() }
     }
 
-    /// Whether the world has changed, and the picture waits for its caption to be read.
+    /// Whether the world has changed, and the picture waits for its caption to be read or for its verdicts.
     pub(crate) fn is_picture_behind(&self) -> bool {
-        self.motion.is_waiting()
+        self.motion.is_waiting() || self.awaits_verdicts
+    }
+
+    /// If so, [`Self::show_verdicts`] has to follow before time passes again.
+    pub(crate) fn awaits_verdicts(&self) -> bool {
+        self.awaits_verdicts
     }
 
     /// Whether nothing is left to see.
@@ -180,9 +201,9 @@ impl FreePlay {
 
     /// Returns whether the picture has changed.
     fn play_trials(&mut self, frame_ms: f64) -> bool {
-        if self.attack.as_mut().is_some_and(|attack| attack.tick(&self.picture.table, frame_ms)) {
-            self.show_jump();
-            return true;
+        if let Some(attack) = self.attack.as_mut().filter(|attack| attack.is_playing()) {
+            let has_changed = attack.tick(&self.picture.table, frame_ms);
+            return self.show_frame(has_changed);
         }
         let Some(run) = &mut self.trial_run else { return false };
         if !run.tick(frame_ms) {
@@ -241,16 +262,18 @@ impl FreePlay {
     }
 
     /// Applies commands as one action to a copy of the session, and continues with that copy.
-    fn apply(&mut self, mut next: Session, commands: Vec<Command>) -> Result<Option<OperationId>, String> {
+    fn apply(&mut self, mut next: Session, mut commands: Vec<Command>) -> Result<Option<OperationId>, String> {
         let before = Grid::now(&self.session);
         if let Some(limit) = commands.iter().find_map(|command| before.limit(command)) {
             return Err(limit);
         }
         // Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
         next.advance(next.now() + Span::from_micros(1));
-        let end = takeover_time(&next).is_none().then_some(Command::EndPlan);
+        if takeover_time(&next).is_none() {
+            commands.insert(0, Command::EndPlan);
+        }
         let mut operation = None;
-        for command in end.into_iter().chain(commands) {
+        for command in commands {
             operation = next.apply(command).map_err(|error| refusal(&error))?;
         }
         let mut progress = self.progress_at_playhead();
@@ -276,7 +299,7 @@ impl FreePlay {
     pub(crate) fn seek_share(&mut self, share: f64) {
         if share >= 1.0 && self.is_trying() {
             self.play_trials(f64::INFINITY);
-            return;
+            return self.catch_up();
         }
         // To skip a fix is to ask for its result.
         let fixing = self.attack.take().filter(|attack| share >= 1.0 && !attack.is_shown());
@@ -316,8 +339,11 @@ impl FreePlay {
         self.needs_save = true;
     }
 
-    /// Lets a frame pass. Returns whether the picture may have changed.
+    /// Lets a frame pass. Returns whether more may have changed than what moves.
     pub(crate) fn tick(&mut self, frame_ms: f64) -> bool {
+        if self.awaits_verdicts {
+            return false;
+        }
         if self.trial_run.is_some() || self.shows_attack() {
             return self.play_trials(frame_ms);
         }
@@ -326,9 +352,39 @@ impl FreePlay {
         if self.is_streaming() {
             self.motion.follow(self.session.now());
         }
-        let is_new = has_changed && self.show_change();
+        let is_new = self.show_frame(has_changed);
         self.needs_save |= has_changed && self.is_over() && !was_over;
         self.attack_after_fix() || is_new
+    }
+
+    /// A frame builds a picture only if the cluster `has_changed`. Otherwise it only follows the visitors.
+    fn show_frame(&mut self, has_changed: bool) -> bool {
+        let Some(later) = self.later else { return has_changed && self.show_change() };
+        let session = self.attack.as_ref().and_then(AttackRun::session).unwrap_or(&self.session);
+        let table = &mut self.picture.table;
+        let last_old_text = |table: &Table| table.monitor.as_ref()?.visitors.last_old_text;
+        let earlier_old_text = last_old_text(table);
+        let has_new_text = table.grid.has_traffic() && (later.follow_visitors)(table, session);
+        let verdicts = match &table.monitor {
+            Some(monitor) if self.attack.as_ref().is_some_and(AttackRun::is_shown) => &monitor.verdicts,
+            _ => &self.verdicts,
+        };
+        // The guide waits for a visitor who gets an old text.
+        let is_due = has_changed || verdicts.have_expired(session.now()) || last_old_text(table) > earlier_old_text;
+        if !is_due {
+            return has_new_text;
+        }
+        self.awaits_verdicts = !(later.are_verdicts_current)(verdicts, session);
+        !self.awaits_verdicts && (self.show_change() || has_new_text)
+    }
+
+    /// Runs the trials that a frame has left, and shows its picture.
+    pub(crate) fn show_verdicts(&mut self) {
+        if self.awaits_verdicts {
+            self.show_change();
+            self.needs_save |= self.is_over();
+        }
+        self.attack_after_fix();
     }
 
     /// Shows the world as it is, whether the caption has been read or not.
@@ -340,7 +396,11 @@ impl FreePlay {
     }
 
     fn show_change(&mut self) -> bool {
-        self.update_picture(false)
+        // An attack paces its own steps.
+        if self.shows_attack() {
+            self.motion.skip_reading();
+        }
+        self.update_picture(self.shows_attack())
     }
 
     fn show_jump(&mut self) {
@@ -350,6 +410,7 @@ impl FreePlay {
 
     /// Returns whether there is a new picture. A jump is no change within the run, so it doesn't move the run's end.
     fn update_picture(&mut self, is_jump: bool) -> bool {
+        self.awaits_verdicts = false;
         let session = &self.session;
         let view = view_without_traffic(session);
         let grid = Grid::of(session, &view);
@@ -366,7 +427,7 @@ impl FreePlay {
         };
         let caption = claim::caption(&claims);
         // A caption that held up the stream would make the visitors' waits look longer than they are.
-        let new_caption = (caption != self.picture.caption() && !grid.has_traffic()).then_some(&caption);
+        let new_caption = (caption != claim::caption(&self.picture.claims) && !grid.has_traffic()).then_some(&caption);
         let is_following = session.given() == 0 || is_writing_twice(session, &view);
         if !self.motion.admit(new_caption, is_following) {
             return false;
@@ -381,7 +442,7 @@ impl FreePlay {
 
         let Progress { guide, loss, rescue } = &mut self.progress;
         let is_lost = |loss: &&Rescue| grid.row(&loss.file).is_some_and(|row| row.status == Status::Lost);
-        let loss = loss.as_ref().filter(is_lost).filter(|_| !self.undo.is_empty());
+        let loss = if self.undo.is_empty() { None } else { loss.as_ref().filter(is_lost) };
         let monitor = self.later.and_then(|later| (later.monitor)(session, &grid, &self.verdicts));
         let situation = Situation {
             loss,
@@ -404,6 +465,7 @@ impl FreePlay {
         if guide.topic.number().is_some() && matches!(advice.claims[..], [TableClaim::File(_, FileFact::Exposed)]) {
             advice = Advice::default();
         }
+        let caption = claim::fit(&claims, &mut advice, &grid.names);
         let shown_topic = guide.shown_topic(&situation);
         self.needs_save |= guide.topic != self.picture.topic;
 
@@ -415,7 +477,7 @@ impl FreePlay {
         if let Some(attack) = attack {
             attack.show_in(&mut table, &self.picture.table, self.later);
         }
-        let picture = Picture { claims, table, topic: guide.topic, shown_topic, is_at_rest };
+        let picture = Picture { claims, caption, table, topic: guide.topic, shown_topic, is_at_rest };
         std::mem::replace(&mut self.picture, picture) != self.picture
     }
 }

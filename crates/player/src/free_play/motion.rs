@@ -2,11 +2,11 @@
 
 use replicarium_engine::replication::Importance;
 use replicarium_engine::sim::{OperationId, Span, Time};
-use replicarium_engine::world::{Event, EventKind};
+use replicarium_engine::world::{Event, EventKind, MessageKind};
 use replicarium_session::{Session, Subject};
 use replicarium_table::Table;
 use replicarium_table::caption::Caption;
-use replicarium_table::grid::carries_data;
+use replicarium_table::grid::{carries_data, is_drawn};
 use replicarium_table::time::AFTER_ACTION;
 
 use crate::pace::{Pace, PaceInput};
@@ -22,6 +22,8 @@ const READING_MS_LIMIT: f64 = 2_000.0;
 
 /// While visitors come, time passes at this steady rate, unless something needs to be shown more slowly.
 const STREAM_RATE: f64 = 0.1;
+/// Some changes have no event, such as the end of a lease. While visitors come, they are looked for at this interval.
+const POLLING_INTERVAL: Span = Span::from_millis(50);
 
 /// A write by the visitor that no disk has yet.
 #[derive(Clone, Copy)]
@@ -112,7 +114,8 @@ impl Motion {
         !self.is_waiting
     }
 
-    /// Advances the session by one frame, in which `table` is drawn. Returns whether a new picture is due.
+    /// Advances the session by one frame, in which `table` is drawn. Returns whether a new picture is due, which no
+    /// visitor's call causes.
     pub(super) fn tick(&mut self, session: &mut Session, table: &Table, frame_ms: f64) -> bool {
         self.unread_ms -= frame_ms;
         self.hurried.take_if(|write| !is_on_its_way(session, write.operation));
@@ -129,8 +132,14 @@ impl Motion {
             let seen = session.events().len();
             let until = now + span_of(frame_ms * highest_rate.min(STREAM_RATE));
             session.advance(if self.is_endless { until } else { until.min(self.horizon) });
-            let has_come_to_rest = now < self.horizon && session.now() >= self.horizon;
-            return has_come_to_rest || session.events().skip(seen).iter().any(|event| is_felt(&event));
+            let is_busy = now < self.horizon;
+            let tick_of = |time: Time| time.since(Time::ZERO).as_micros() / POLLING_INTERVAL.as_micros();
+            let is_polled = (is_busy || table.backup_age.is_some()) && tick_of(now) != tick_of(session.now());
+            let is_change = |event: Event| (is_busy && is_order(&event)) || changes_cluster(&event, session);
+            return is_polled
+                || (is_busy && session.now() >= self.horizon)
+                || has_arrival(table, session)
+                || session.events().skip(seen).iter().any(is_change);
         }
         let input = PaceInput {
             now,
@@ -145,9 +154,7 @@ impl Motion {
         self.pace.limit_rate(highest_rate);
         let until = (now + self.pace.step(frame_ms, input)).min(self.horizon);
         let has_changed = advance_to_change(session, until);
-        // A lost message fades without any further event.
-        let has_arrived = table.transfers.iter().any(|transfer| transfer.arrives <= session.now());
-        has_changed || has_arrived || Timeline { session, horizon: self.horizon }.is_at_end()
+        has_changed || has_arrival(table, session) || Timeline { session, horizon: self.horizon }.is_at_end()
     }
 }
 
@@ -194,9 +201,34 @@ fn span_of(milliseconds: f64) -> Span {
     Span::from_micros(((milliseconds * 1_000.0) as u64).max(1))
 }
 
-/// Whether the table may show an event while visitors come. Each call's end changes the chart.
-fn is_felt(event: &Event) -> bool {
-    may_show(event) || matches!(event.kind, EventKind::OperationServed { .. } | EventKind::MessageLost { .. })
+/// A lost message fades without any further event.
+fn has_arrival(table: &Table, session: &Session) -> bool {
+    table.transfers.iter().any(|transfer| transfer.arrives <= session.now())
+}
+
+/// An instance learns its role from the coordinator.
+fn is_order(event: &Event) -> bool {
+    matches!(&event.kind, EventKind::MessageReceived { cargo, .. } if cargo.kind == MessageKind::Control)
+}
+
+/// Whether the table may show an event that is no part of a service's traffic.
+fn changes_cluster(event: &Event, session: &Session) -> bool {
+    let world = session.world();
+    match &event.kind {
+        EventKind::OperationStarted { operation, .. }
+        | EventKind::OperationFound { operation, .. }
+        | EventKind::OperationServed { operation, .. }
+        | EventKind::OperationRetried { operation, .. }
+        | EventKind::OperationRefused { operation, .. }
+        | EventKind::OperationUnknown { operation, .. } => !world.is_traffic(*operation),
+        EventKind::MessageSent { message, cargo, .. } | EventKind::MessageLost { message, cargo, .. }
+            if matches!(cargo.kind, MessageKind::Request | MessageKind::Answer) =>
+        {
+            // One that has already arrived is not drawn, and what it has done has events of its own.
+            !world.carries_traffic(*message) && session.messages().iter().any(|one| one.id == *message && is_drawn(one))
+        }
+        _ => may_show(event),
+    }
 }
 
 fn may_show(event: &Event) -> bool {

@@ -9,7 +9,7 @@ use crate::free_play::saved::Record;
 
 #[derive(Debug)]
 pub(crate) enum Effect {
-    /// More than the messages and the playhead has changed.
+    /// More has changed than what moves: the messages, the visitors' bars, queues and dots, and the playhead.
     Draw,
     /// Sends `Slice` once the browser has had its turn.
     NextSlice,

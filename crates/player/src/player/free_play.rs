@@ -9,7 +9,7 @@ use replicarium_table::origin::is_website;
 use super::context::Context;
 use super::dialog::{Dialog, Sheet};
 use super::effect::Effect;
-use super::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage};
+use super::message::{Control, FreePlayMessage, RunMessage};
 use super::response::{Outcome, Response};
 use super::task::Task;
 use crate::action::Action;
@@ -22,24 +22,16 @@ pub(super) const OUTDATED: &str = "The cluster has just changed, so nothing was 
 const SHORTENED: &str =
     "The run had grown long, so the page forgot the earlier visitors. Your design and files are the same.";
 
-/// The buttons below the table.
-pub(crate) fn toolbar() -> [Control; 3] {
-    [
-        Control::new("write", "Write a file", Message::NewFile),
-        Control::new("back-up", "Back up", Message::BackUp),
-        Control::new("search", "Try to break it", SearchMessage::Begin),
-    ]
-}
-
 /// The buttons beside the caption of an attack.
 pub(crate) fn attack_controls(free_play: &FreePlay) -> Vec<Control> {
-    let details =
-        free_play.attack_report().map(|_| Control::new("attack-details", "Details", FreePlayMessage::ShowReport));
-    let has_end = free_play.shows_attack() && !is_offered(free_play, &Step::EndAttack);
-    details
-        .into_iter()
-        .chain(has_end.then(|| Control::new("attack-end", "Close", FreePlayMessage::EndAttack)))
-        .collect()
+    let mut controls = Vec::new();
+    if free_play.attack_report().is_some() {
+        controls.push(Control::new("attack-details", "Details", FreePlayMessage::ShowReport));
+    }
+    if free_play.shows_attack() && !is_offered(free_play, &Step::EndAttack) {
+        controls.push(Control::new("attack-end", "Close", FreePlayMessage::EndAttack));
+    }
+    controls
 }
 
 pub(super) fn update(free_play: &mut FreePlay, message: FreePlayMessage) -> Outcome {
@@ -59,17 +51,20 @@ pub(super) fn update(free_play: &mut FreePlay, message: FreePlayMessage) -> Outc
 pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context: &mut Context) -> Outcome {
     match message {
         RunMessage::Frame(frame_ms) => {
-            let was_fleeting = free_play.picture().table.advice.is_fleeting;
-            let has_changed = free_play.tick(frame_ms * context.playback.speed_factor());
-            if free_play.picture().table.advice.is_fleeting && !was_fleeting {
-                context.playback.is_playing = false;
+            let was_waiting = free_play.awaits_verdicts();
+            let frame_at_speed_ms = frame_ms * context.playback.speed_factor();
+            let has_changed = pausing_if_fleeting(free_play, context, |free_play| free_play.tick(frame_at_speed_ms));
+            if free_play.awaits_verdicts() && !was_waiting {
+                context.effects.push(Effect::NextSlice);
             }
             if free_play.shorten_if_long() {
                 context.show_notice(SHORTENED.to_owned());
                 context.effects.push(Effect::Draw);
             }
             let has_ended = free_play.is_over() && !free_play.is_streaming();
-            context.effects.extend((has_changed || has_ended).then_some(Effect::Draw));
+            if has_changed || has_ended {
+                context.effects.push(Effect::Draw);
+            }
             if free_play.is_streaming() {
                 context.pause_if_idle(frame_ms);
             }
@@ -101,6 +96,20 @@ pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context:
         RunMessage::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
     }
     Ok(Response::Nothing)
+}
+
+/// Pauses if a change brings advice that holds only for a moment.
+pub(super) fn pausing_if_fleeting<T>(
+    free_play: &mut FreePlay,
+    context: &mut Context,
+    change: impl FnOnce(&mut FreePlay) -> T,
+) -> T {
+    let was_fleeting = free_play.picture().table.advice.is_fleeting;
+    let result = change(free_play);
+    if free_play.picture().table.advice.is_fleeting && !was_fleeting {
+        context.playback.is_playing = false;
+    }
+    result
 }
 
 fn act(free_play: &mut FreePlay, action: Action) -> Outcome {

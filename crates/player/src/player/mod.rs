@@ -145,7 +145,7 @@ impl Player {
         moves && self.playback().is_visible && !self.is_covered()
     }
 
-    fn is_playing(&self) -> bool {
+    pub(crate) fn is_playing(&self) -> bool {
         let loops = self.options().loops && self.mode.story().is_some() && !self.mode.can_undo();
         self.playback().is_playing && (loops || !self.mode.is_over())
     }
@@ -250,6 +250,9 @@ impl Player {
             Message::Scripted(message) => return self.handle_with_notice(*message),
             Message::Slice => {
                 self.continue_opening();
+                if let Mode::FreePlay(free_play) = &mut self.mode {
+                    free_play::pausing_if_fleeting(free_play, &mut self.context, FreePlay::show_verdicts);
+                }
                 self.continue_attack();
             }
             Message::Refresh => {}
@@ -337,7 +340,9 @@ impl Player {
                 self.dialog = self.mode.session().map(|session| self.search.begin(session));
             }
             SearchMessage::Watch(scenario) => {
-                self.context.effects.extend(self.context.options.is_front.then_some(Effect::AddHistoryEntry));
+                if self.context.options.is_front {
+                    self.context.effects.push(Effect::AddHistoryEntry);
+                }
                 self.open(Opener::new(Source::of(scenario), Purpose::Failure));
             }
             SearchMessage::Fix => self.dialog = self.search.fix(),
@@ -451,7 +456,7 @@ impl Player {
 
     /// Adds the effects that follow from the new state.
     fn refresh(&mut self) {
-        let make_table = self.environment.make_table.filter(|_| self.wants_story_table());
+        let make_table = if self.wants_story_table() { self.environment.make_table } else { None };
         match &mut self.mode {
             Mode::FreePlay(free_play) => {
                 let is_link = matches!(self.context.options.source, Source::Link(_));

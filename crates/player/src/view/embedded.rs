@@ -49,12 +49,14 @@ impl EmbeddedStage {
     pub fn update(&mut self, run: &Run) -> bool {
         self.stage.prepare(run.scene(), &Adjustments { keeps_order: true, ..Adjustments::default() });
         let table = (run.prefers_table() && has_room(run.view())).then(|| Contents::of(run));
-        if self.drawn.as_ref() == Some(run.shown()) && self.table == table {
+        let is_same = self.drawn.as_ref() == Some(run.shown()) && self.table == table;
+        // An equal table may have other bars, queues and dots.
+        self.table = table;
+        if is_same {
             self.paint(run);
             return false;
         }
         self.drawn = Some(run.shown().clone());
-        self.table = table;
         true
     }
 

@@ -15,8 +15,8 @@ use replicarium_session::Session;
 
 use self::basis::Basis;
 
-/// Queues drain and routers learn without any change of the basis. So a verdict is tried again after this time, and
-/// then ever more rarely.
+/// Queues drain and routers learn after a change of the basis. So a verdict is tried again after this time, and then
+/// ever more rarely. Once the basis is older than the longest time, only an outage or an overload is.
 const SHORTEST_LIFE: Span = Span::from_millis(250);
 const LONGEST_LIFE: Span = Span::from_millis(4_000);
 
@@ -93,7 +93,7 @@ impl Verdicts {
         let basis = Basis::of(session, view);
         let since = match &self.0 {
             Some(earlier) if earlier.basis == basis && earlier.at <= now => {
-                if now < earlier.expiry() && !earlier.is_overtaken(session, view) {
+                if !earlier.has_expired(now) && !earlier.is_overtaken(session, view) {
                     return self.clone();
                 }
                 earlier.since
@@ -102,6 +102,24 @@ impl Verdicts {
         };
         let all = session.service_rows().into_iter().map(|row| Verdict::of(row, session, view)).collect();
         Self(Some(Rc::new(Tried { all, basis, since, at: now, reliefs: RefCell::default() })))
+    }
+
+    /// Whether [`Self::updated`] would run no trial.
+    pub fn are_current(&self, session: &Session) -> bool {
+        if session.world().service_names().next().is_none() {
+            return true;
+        }
+        let Some(tried) = &self.0 else { return false };
+        let view = session.view();
+        tried.at <= view.now
+            && !tried.has_expired(view.now)
+            && tried.basis == Basis::of(session, &view)
+            && !tried.all.iter().any(|verdict| verdict.has_rival(session, &view))
+    }
+
+    /// Whether they are due to be tried again, even if the cluster has not changed.
+    pub fn have_expired(&self, now: Time) -> bool {
+        self.0.as_ref().is_some_and(|tried| tried.has_expired(now))
     }
 
     /// Each service's line in the ledger.
@@ -135,23 +153,17 @@ impl Verdicts {
 }
 
 impl Tried {
-    /// Calls race with a request that creates or deletes their file, so the verdict changes before the basis does.
     fn is_overtaken(&self, session: &Session, view: &View) -> bool {
-        let world = session.world();
-        let is_overtaken = |verdict: &Verdict| {
-            let file = world.describe_service(&verdict.row.name).and_then(|service| service.reads);
-            let mut pending = view.operations.iter().filter(|one| Some(one.file) == file && one.ended.is_none());
-            let rival = if verdict.is_down() { OperationKind::Write } else { OperationKind::Delete };
-            let is_down =
-                || world.service_trouble(&verdict.row.name).is_some_and(|one| one.verdict == ServiceVerdict::Down);
-            pending.any(|operation| operation.kind == rival) && is_down() != verdict.is_down()
-        };
-        self.all.iter().any(is_overtaken)
+        let is_down =
+            |name| session.world().service_trouble(name).is_some_and(|one| one.verdict == ServiceVerdict::Down);
+        let mut contested = self.all.iter().filter(|verdict| verdict.has_rival(session, view));
+        contested.any(|verdict| is_down(&verdict.row.name) != verdict.is_down())
     }
 
-    fn expiry(&self) -> Time {
+    fn has_expired(&self, now: Time) -> bool {
         let age = self.at.since(self.since);
-        self.at + (age + age + age).clamp(SHORTEST_LIFE, LONGEST_LIFE)
+        let is_settled = age >= LONGEST_LIFE && self.all.iter().all(Verdict::serves_all);
+        !is_settled && now >= self.at + (age + age + age).clamp(SHORTEST_LIFE, LONGEST_LIFE)
     }
 }
 
@@ -179,6 +191,13 @@ impl Verdict {
             Some(Outage::CutOff(unreachable))
         };
         Self { cure: cure::steps(&row), row, outage, active, standbys }
+    }
+
+    /// Calls race with a request that creates or deletes their file, so the verdict changes before the basis does.
+    fn has_rival(&self, session: &Session, view: &View) -> bool {
+        let file = session.world().describe_service(&self.row.name).and_then(|service| service.reads);
+        let rival = if self.is_down() { OperationKind::Write } else { OperationKind::Delete };
+        view.operations.iter().any(|one| Some(one.file) == file && one.ended.is_none() && one.kind == rival)
     }
 
     pub fn is_down(&self) -> bool {

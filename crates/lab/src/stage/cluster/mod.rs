@@ -126,7 +126,7 @@ impl ClusterView {
         was_shown
     }
 
-    /// Returns whether the table has changed.
+    /// Returns whether more of the table has changed than what moves.
     pub(crate) fn sync_table(
         &mut self,
         session: &Session,
@@ -136,11 +136,20 @@ impl ClusterView {
     ) -> bool {
         // At higher speeds, every frame has other messages.
         let follows_messages = speed > REAL_TIME && !snapshot.is_crowded();
-        if let Some(shown) = &self.table
+        let has_messages = |shown: &Overview| {
+            let mut messages = snapshot.traffic().messages.to_vec();
+            if shown.table.monitor.is_some() {
+                messages.retain(|message| !session.world().carries_traffic(message.id));
+            }
+            shown.has_messages(&messages)
+        };
+        if let Some(shown) = &mut self.table
             && self.table_source.as_ref() == Some(&snapshot.live)
-            && (!follows_messages || shown.has_messages(snapshot.traffic().messages))
+            && (!follows_messages || has_messages(shown))
         {
-            return false;
+            return follows_messages
+                && shown.table.monitor.is_some()
+                && shown.make_mut().table.follow_visitors(session);
         }
         // Between two views, the table's own verdicts are the newest.
         let is_same_view = self.table_source.replace(snapshot.live.clone()).as_ref() == Some(&snapshot.live);
@@ -152,7 +161,8 @@ impl ClusterView {
             Overview::with(session, earlier, &self.undo)
         };
         let has_changed = self.table.as_deref() != Some(&overview);
-        if has_changed {
+        // An equal table may have other bars, queues and dots.
+        if has_changed || overview.table.monitor.is_some() {
             self.table = Some(Shared::new(overview));
         }
         has_changed
@@ -172,5 +182,59 @@ impl ClusterView {
             return picture_of_table(&self.table_root.cast()?, caption.as_slice());
         }
         self.stage.stage().picture(&snapshot.scene, &snapshot.live, snapshot.traffic(), &Surroundings::default())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replicarium_engine::sim::Span;
+    use replicarium_scenario::Scenario;
+    use replicarium_stage::scene::Detail;
+
+    use super::*;
+    use crate::time::speed::DEFAULT_SPEED;
+
+    fn website() -> Session {
+        let text = "version = 2\ncluster.servers = 2\nfiles = [{ name = 'a.txt', text = 'Hello' }]\n\
+                    services = [{ name = 'website', reads = 'a.txt', instances = 1, servers = ['S2'], traffic = 150 }]";
+        let mut session = Session::new(&Arc::new(Scenario::parse("mine.toml", text).unwrap()), 61);
+        session.advance(session.now() + Span::from_millis(1_000));
+        session
+    }
+
+    fn monitor(cluster: &ClusterView) -> &replicarium_table::monitor::Monitor {
+        cluster.table.as_ref().unwrap().table.monitor.as_ref().unwrap()
+    }
+
+    #[test]
+    fn the_table_has_marks_except_in_an_exercise() {
+        let session = website();
+        let snapshot = Snapshot::new(&session, Detail::FULL);
+        for is_exercise in [false, true] {
+            let mut cluster = ClusterView::default();
+            assert!(cluster.sync_table(&session, &snapshot, DEFAULT_SPEED, is_exercise));
+            assert_eq!(monitor(&cluster).mark(ServerId(2)).is_none(), is_exercise);
+        }
+    }
+
+    #[test]
+    fn between_two_views_the_visitors_move_in_the_same_table() {
+        let mut session = website();
+        let mut snapshot = Snapshot::new(&session, Detail::FULL);
+        let mut cluster = ClusterView::default();
+        cluster.sync_table(&session, &snapshot, DEFAULT_SPEED, false);
+        let row = |cluster: &ClusterView| cluster.table.as_ref().unwrap().table.grid.rows[0].clone();
+        let first_row = row(&cluster);
+        let first_dots = monitor(&cluster).dots.clone();
+        let mut renders = 0;
+        for _ in 0..50 {
+            session.advance(session.now() + Span::from_millis(1));
+            snapshot.follow_messages(&session);
+            renders += usize::from(cluster.sync_table(&session, &snapshot, DEFAULT_SPEED, false));
+        }
+        assert!(std::rc::Rc::ptr_eq(&first_row, &row(&cluster)) && renders < 3, "{renders} renders");
+        assert_ne!(monitor(&cluster).dots, first_dots);
     }
 }

@@ -25,7 +25,7 @@ impl Visitor {
     }
 }
 
-fn with_many_visitors(instances: u8) -> Visitor {
+pub(super) fn with_many_visitors(instances: u8) -> Visitor {
     let mut visitor = without_guide();
     for _ in 3..instances {
         visitor.give(ADD_SERVER);
