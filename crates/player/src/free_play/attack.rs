@@ -17,7 +17,6 @@ use super::FreePlay;
 use super::attack_playback::Playback;
 use super::guide::LaterSteps;
 use crate::search::attack::{Attack, Finding, Order};
-use crate::search::replay::Aftermath;
 use crate::search::report::Report;
 
 #[derive(Clone)]
@@ -66,19 +65,19 @@ impl AttackRun {
 
     /// Whether a later step is yet to be shown. The verdict counts as one.
     pub(super) fn is_playing(&self) -> bool {
-        self.played_session().is_some()
+        matches!(&self.phase, Phase::Playing { attack, playback } if playback.step() < attack.steps.len())
     }
 
-    pub(super) fn played_session(&self) -> Option<&Session> {
-        let Phase::Playing { attack, playback } = &self.phase else { return None };
-        (playback.step() < attack.steps.len()).then(|| playback.session())
+    /// The attack's own run, once there is an attack.
+    pub(super) fn session(&self) -> Option<&Session> {
+        let Phase::Playing { playback, .. } = &self.phase else { return None };
+        Some(playback.session())
     }
 
     /// Returns whether a new picture is due.
     pub(super) fn tick(&mut self, table: &Table, frame_ms: f64) -> bool {
-        let is_playing = self.is_playing();
         let Phase::Playing { attack, playback } = &mut self.phase else { return false };
-        is_playing && playback.tick(&attack.commands, table, frame_ms)
+        playback.tick(&attack.commands, table, frame_ms)
     }
 
     /// Returns whether there are steps to play again.
@@ -128,14 +127,12 @@ impl AttackRun {
             (Phase::NothingFound { .. }, _) => Advice::with_step("", "Back to the cluster", Step::EndAttack),
             _ if self.is_playing() => Advice::default(),
             (Phase::Playing { attack, .. }, _) if attack.losses.is_empty() && attack.stoppage().is_none() => {
-                Advice::with_step("Another attack still might.", "Search for another", Step::Attack(kills))
+                Advice::with_step("Another attack might succeed.", "Search for another", Step::Attack(kills))
             }
             (_, FixState::Sought) => Advice::hint("Testing fixes…"),
-            (_, FixState::Found(fix)) => Advice::with_step(
-                format!("A tested fix: {}. {}", fix.description, fix.cost).trim(),
-                "Fix it and try again",
-                Step::Fix,
-            ),
+            (_, FixState::Found(fix)) => {
+                Advice::with_step("", "Fix it and try again", Step::Fix).worded(fix.wordings())
+            }
             (_, FixState::Missing) => Advice::with_step(
                 "None of the fixes that were tried prevents it.",
                 "Back to the cluster",
@@ -144,17 +141,28 @@ impl AttackRun {
         }
     }
 
-    /// Replaces the real cluster with the attacked one. Its verdict stands beside the copies that it has struck.
+    /// Replaces the real cluster with the attacked one. Its verdict stands beside the copies that it has struck, and
+    /// beside what the visitors get afterwards.
     pub(super) fn show_in(&self, table: &mut Table, last: &Table, later: Option<LaterSteps>) {
-        if let Some(session) = self.played_session() {
+        if let Some(session) = self.session() {
             let view = view_without_traffic(session);
-            let messages = view.messages.iter().filter(|message| is_drawn(message)).cloned().collect();
-            *table = Table::new(session, &view, Grid::of(session, &view), table.advice.clone(), messages);
-            if let Some((later, earlier)) = later.zip(last.monitor.as_ref()) {
+            let grid = Grid::of(session, &view);
+            let monitor = later.zip(last.monitor.as_ref()).and_then(|(later, earlier)| {
                 let verdicts = (later.update_verdicts)(&earlier.verdicts, session, &view);
-                table.monitor = (later.monitor)(session, &table.grid, &verdicts).map(Monitor::without_marks);
+                (later.monitor)(session, &grid, &verdicts).map(Monitor::without_marks)
+            });
+            if self.is_playing() {
+                let messages = view.messages.iter().filter(|message| is_drawn(message)).cloned().collect();
+                *table = Table { monitor, ..Table::new(session, &view, grid, table.advice.clone(), messages) };
+                return;
             }
-            return;
+            table.monitor = monitor;
+            table.grid.services = grid.services;
+            table.grid.cut_lanes = grid.cut_lanes;
+            // The verdict has only the real cluster's columns.
+            for service in &mut table.grid.services {
+                service.instances.retain(|one| table.grid.columns.iter().any(|column| column.id == one.server));
+            }
         }
         let mut shown = ShownTrials::default();
         match &self.phase {
@@ -164,10 +172,6 @@ impl AttackRun {
             Phase::Playing { attack, .. } => {
                 let Some(last) = attack.steps.last() else { return };
                 table.grid.rows.clone_from(&last.rows);
-                if let Some(Aftermath { services, monitor }) = attack.aftermath.as_deref().cloned() {
-                    table.grid.services = services;
-                    table.monitor = Some(monitor);
-                }
                 shown.current = Some(last.trial.clone());
                 shown.attack =
                     (1..).zip(&attack.steps).map(|(number, step)| format!("{number}. {}", step.label)).collect();
@@ -257,9 +261,11 @@ impl FreePlay {
             return Ok(());
         };
         self.apply(self.session.clone(), fix.commands)?;
-        let again = AttackRun::new(Order { repeated: Some(attack.commands.clone()), ..order }, Phase::Fixing);
-        let stoppage = attack.stoppage().filter(|_| attack.losses.is_empty());
-        self.attack = Some(AttackRun { saved_service: stoppage.map(|stoppage| stoppage.service.clone()), ..again });
+        let mut again = AttackRun::new(Order { repeated: Some(attack.commands.clone()), ..order }, Phase::Fixing);
+        if attack.losses.is_empty() {
+            again.saved_service = attack.stoppage().map(|stoppage| stoppage.service.clone());
+        }
+        self.attack = Some(again);
         self.show_jump();
         Ok(())
     }

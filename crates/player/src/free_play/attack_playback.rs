@@ -10,8 +10,10 @@ use super::motion::Motion;
 
 /// Each step is shown at least this long, so that its caption can be read.
 const STEP_MS: f64 = 1_500.0;
-/// A failover is over after this time, and no killed instance has been replaced yet.
+/// A failover is over after this time.
 const SERVICE_SETTLING: Span = Span::from_millis(500);
+/// The verdict shows the run this long after the last command. By then the queues are full, and calls have timed out.
+const AFTERMATH: Span = Span::from_millis(1_200);
 
 #[derive(Clone)]
 pub(super) struct Playback {
@@ -43,10 +45,16 @@ impl Playback {
         self.step = step;
         self.shown_ms = 0.0;
         let time = |timed: &TimedCommand| self.origin + timed.at.since(Time::ZERO);
-        let Some(timed) = commands.get(step) else { return };
+        let Some(timed) = commands.get(step) else {
+            return self.session.advance(commands.last().map_or(self.origin, time) + AFTERMATH);
+        };
         self.session.advance(time(timed));
         // The cluster has accepted it in the attack's first run.
         self.session.apply(timed.command.clone()).ok();
+        if step + 1 == commands.len() {
+            // The verdict is about the time before a killed instance is replaced.
+            self.session.stop_replacing_instances();
+        }
         let settling = if self.session.view().services.is_empty() { AFTER_ACTION } else { SERVICE_SETTLING };
         self.motion.stop_at(commands.get(step + 1).map_or(time(timed) + settling, time));
     }
@@ -54,7 +62,9 @@ impl Playback {
     /// Lets a frame pass, in which `table` is drawn. Returns whether a new picture is due.
     pub(super) fn tick(&mut self, commands: &[TimedCommand], table: &Table, frame_ms: f64) -> bool {
         if frame_ms.is_infinite() {
-            self.step = commands.len();
+            while self.step < commands.len() {
+                self.begin_step(self.step + 1, commands);
+            }
             return true;
         }
         self.shown_ms += frame_ms;

@@ -196,6 +196,44 @@ fn an_attack_stops_the_website_and_its_fix_names_its_cost() {
 }
 
 #[test]
+fn an_attack_ends_on_its_own_run_whether_it_is_played_or_skipped() {
+    for is_skipped in [false, true] {
+        let mut visitor = without_guide();
+        visitor.send(SearchMessage::Begin);
+        if is_skipped {
+            visitor.send(RunMessage::Seek(1.0));
+        }
+        visitor.wait();
+        let table = &visitor.free_play().picture().table;
+        assert!(table.trials.current.as_ref().is_some_and(|trial| trial.stoppage.is_some()));
+        assert!(table.dots().is_empty() && visitor.marks().is_empty());
+        assert_eq!((visitor.service().ready(), visitor.service().servers(InstanceState::Gone)), (0, vec![S2]));
+        let Visitors { page, bars, summary, .. } = visitor.visitors();
+        assert!(*page == Page::Failed && matches!(summary, Summary::IsDown(_)), "{page:?}, {summary:?}");
+        assert!(bars.iter().any(|bar| bar.answer == Answer::Failed));
+
+        visitor.accept("Fix it and try again");
+        assert_eq!((visitor.service().ready(), visitor.service().servers(InstanceState::Gone)), (1, vec![S2]));
+        assert!(matches!(visitor.visitors().page, Page::Served { .. }));
+        visitor.send(FreePlayMessage::EndAttack);
+        assert_eq!(visitor.service().ready(), 2);
+    }
+}
+
+#[test]
+fn an_attack_that_loses_a_write_also_shows_the_outage() {
+    let mut visitor = without_guide();
+    visitor.press(visitor.service().with_instances(2, None));
+    visitor.send(SearchMessage::Begin);
+    visitor.wait();
+    let attack = visitor.free_play().shown_attack().expect("an attack is found");
+    assert!(!attack.losses.is_empty() && attack.stoppage().is_some(), "{}", visitor.caption());
+    assert_eq!(visitor.service().ready(), 0);
+    let Visitors { page, summary, .. } = visitor.visitors();
+    assert!(*page == Page::Failed && matches!(summary, Summary::IsDown(_)), "{page:?}, {summary:?}");
+}
+
+#[test]
 fn the_front_page_can_get_a_website_which_a_reload_and_start_over_keep_apart() {
     let mut visitor = Visitor::after_opening();
     visitor.press(visitor.grid().new_website().unwrap());
@@ -260,5 +298,5 @@ fn an_overload_is_counted_fairly_and_comes_before_any_attack() {
     };
     assert!((of / 5..=of / 2).contains(&failed), "{failed} of {of}");
     visitor.send(SearchMessage::Begin);
-    visitor.wait_until(|visitor| visitor.caption().contains("The website is overloaded even without an attack."));
+    visitor.wait_until(|visitor| visitor.caption().starts_with("The website is overloaded already."));
 }
