@@ -6,8 +6,8 @@ use replicarium_player::subject::needs_stage;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Comparison, Side, Situation};
 use replicarium_stage::scene::Detail;
-use replicarium_table::Overview;
 use replicarium_table::view::overview::move_messages;
+use replicarium_table::{Overview, UndoState};
 use yew::NodeRef;
 
 use crate::design;
@@ -47,14 +47,18 @@ impl RunView {
     /// Both runs must be at their end, where they have the most servers and files.
     pub(super) fn choose_table(&mut self, comparison: &Comparison, side: Side) {
         let suits_both = Side::BOTH.into_iter().all(|side| suits_table(comparison.world(side).session()));
-        self.table = suits_both.then(|| Overview::of_exercise(comparison.world(side).session(), &self.scene.verdicts));
+        self.table = suits_both.then(|| self.overview(comparison.world(side).session()));
     }
 
     pub(super) fn refresh(&mut self, session: &Session) {
         self.scene.refresh(session);
-        if let Some(table) = &mut self.table {
-            *table = Overview::of_exercise(session, &self.scene.verdicts);
+        if self.table.is_some() {
+            self.table = Some(self.overview(session));
         }
+    }
+
+    fn overview(&self, session: &Session) -> Overview {
+        Overview::with(session, &self.scene.verdicts, &UndoState::default())
     }
 
     /// Draws the messages in flight.

@@ -10,6 +10,8 @@ pub(crate) enum Target {
     Example(String),
     /// A link to a run with the narrator's captions.
     Run(String),
+    /// The same, shown in the table.
+    TableRun(String),
     /// A link to a run with its own steps.
     Story(String),
     /// A link to a run with its own steps, shown in the table.
@@ -43,7 +45,7 @@ impl Site {
         match target {
             // This page has the story's link preview, and forwards to it.
             Target::Example(slug) => format!("{}/example/{slug}.html", self.folder()),
-            Target::TableStory(link) => format!("{}#/view/{link}{TABLE_SUFFIX}", self.path()),
+            Target::TableRun(link) | Target::TableStory(link) => format!("{}#/view/{link}{TABLE_SUFFIX}", self.path()),
             Target::Run(link) | Target::Story(link) => format!("{}#/view/{link}", self.path()),
         }
     }
@@ -52,6 +54,7 @@ impl Site {
         let parameters = match target {
             Target::Example(slug) => format!("scenario={slug}"),
             Target::Run(link) => format!("link={link}"),
+            Target::TableRun(link) => format!("table&link={link}"),
             Target::Story(link) => format!("step=1&link={link}"),
             Target::TableStory(link) => format!("step=1&table&link={link}"),
         };
@@ -64,6 +67,7 @@ impl Site {
         let attributes = match target {
             Target::Example(slug) => format!("scenario=\"{slug}\""),
             Target::Run(link) => format!("link=\"{link}\""),
+            Target::TableRun(link) => format!("table link=\"{link}\""),
             Target::Story(link) => format!("step=\"1\" link=\"{link}\""),
             Target::TableStory(link) => format!("step=\"1\" table link=\"{link}\""),
         };
@@ -96,7 +100,8 @@ mod tests {
         let session = Session::from_link("#/example/chain").unwrap();
         assert_eq!(session.scenario(), Scenario::by_slug("chain").unwrap());
         let link = session.to_link();
-        let runs = [Target::Run, Target::Story, Target::TableStory].map(|target| target(link.clone()));
+        let runs =
+            [Target::Run, Target::TableRun, Target::Story, Target::TableStory].map(|target| target(link.clone()));
         for page in ["https://example.org/", "https://example.org/example/index.html?lab&course=b/c#r3.x"] {
             let site = Site::new(page);
             let targets = runs.iter().cloned().chain([Target::Example("chain".to_owned())]);
@@ -105,6 +110,14 @@ mod tests {
                 assert_eq!(Session::from_link(&address).map(|opened| opened.to_link()), Ok(link.clone()), "{address}");
             }
         }
+    }
+
+    #[test]
+    fn a_run_that_is_shared_from_the_table_is_embedded_as_a_table() {
+        let site = Site::new("https://example.org/");
+        let target = Target::TableRun("r3.x".to_owned());
+        assert!(site.element(&target).contains("<replicarium-figure table link=\"r3.x\">"));
+        assert!(site.iframe(&target).contains("index.html#table&amp;link=r3.x"));
     }
 
     #[test]

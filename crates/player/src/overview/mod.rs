@@ -1,6 +1,4 @@
-//! The table of any run, with the narrator's summary in its caption.
-
-mod caption;
+//! The table of a run, an exercise or a story.
 
 use replicarium_session::Session;
 use replicarium_table::advice::Advice;
@@ -30,7 +28,7 @@ impl Narrated for Overview {
     }
 
     fn with(session: &Session, earlier: &Verdicts, undo: &UndoState) -> Self {
-        Self::build(session, earlier, undo, caption::of)
+        Self::build(session, earlier, undo)
     }
 
     fn of_exercise(session: &Session, earlier: &Verdicts) -> Self {
@@ -42,9 +40,10 @@ impl Narrated for Overview {
 
     fn of_story(run: &Run) -> Self {
         let mut overview = Self::with(run.session(), run.verdicts(), &UndoState::default());
-        overview.table.monitor = overview.table.monitor.map(Monitor::without_marks);
-        for column in &mut overview.table.grid.columns {
-            column.zone.take_if(|_| !run.scene().detail.zones);
+        if !run.scene().detail.zones {
+            for column in &mut overview.table.grid.columns {
+                column.zone = None;
+            }
         }
         overview.table.highlight(run.highlights());
         overview.table.results = run.scene().clients.iter().filter_map(ClientResult::of).collect();

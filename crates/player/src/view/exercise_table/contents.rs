@@ -3,6 +3,7 @@
 use replicarium_engine::sim::NodeId;
 use replicarium_stage::scene::{Link, Scene};
 use replicarium_table::grid::column::ServerRole;
+use replicarium_table::monitor::Monitor;
 use replicarium_table::payload::Payload;
 use replicarium_table::{Overview, Table};
 
@@ -22,6 +23,8 @@ impl Contents {
         let mut overview = Overview::of_story(run);
         let table = &mut overview.table;
         table.advice.meant = None;
+        // A mark could give the answer away.
+        table.monitor = table.monitor.take().map(Monitor::without_marks);
         table.grid.shows_deleted = true;
         details::add(&mut table.grid, run);
         if run.hidden().roles {
@@ -55,4 +58,26 @@ fn faults(scene: &Scene) -> Vec<String> {
     };
     let of_servers = scene.cards.iter().filter_map(|card| Some(format!("{}: {}", card.name, card.notes.first()?)));
     scene.links.iter().filter_map(of_link).chain(of_servers).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replicarium_engine::sim::{ServerId, Span};
+    use replicarium_scenario::Scenario;
+    use replicarium_session::Session;
+
+    use super::*;
+
+    #[test]
+    fn an_exercise_hides_the_mark_that_a_story_shows() {
+        let text = "version = 2\ncluster.servers = 2\nservices = [{ name = 'shop', instances = 1, servers = ['S2'] }]";
+        let mut session = Session::new(&Arc::new(Scenario::parse("mine.toml", text).unwrap()), 61);
+        session.advance(session.now() + Span::from_millis(500));
+        let run = Run::new(session);
+        let is_marked = |overview: Overview| overview.table.monitor.unwrap().mark(ServerId(2)).is_some();
+        assert!(is_marked(Overview::of_story(&run)));
+        assert!(!is_marked(Contents::of(&run).overview));
+    }
 }

@@ -3,6 +3,7 @@
 use replicarium_session::{LinkError, Session};
 use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
 use replicarium_stage::words::{list, short_name};
+use replicarium_table::origin::suits;
 use yew::prelude::*;
 
 use super::props::{Host, OwnDemo, Props};
@@ -40,10 +41,17 @@ pub(super) fn of_run(Props { run, host, pictures, .. }: &Props, demo_controls: H
     let is_example = scenario.is_built_in() && session.commands().is_empty() && session.seed() == scenario.seed;
     let target = if is_example && host == Host::Front {
         Target::Example(scenario.slug.clone())
+    } else if run.is_table {
+        Target::TableRun(link.clone())
     } else {
         Target::Run(link.clone())
     };
-    let address = if host == Host::Front { site().link(&target) } else { site().lab_link(&link) };
+    let address = match &target {
+        _ if host != Host::Front => site().lab_link(&link),
+        // Free play opens in the table anyway.
+        Target::TableRun(link) if suits(session) => site().link(&Target::Run(link.clone())),
+        _ => site().link(&target),
+    };
     let big: Vec<String> = session.stand_ins().iter().map(|name| short_name(name)).collect();
     html! {
         <>
