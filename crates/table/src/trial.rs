@@ -15,6 +15,8 @@ pub struct Trial {
     pub disturbed: Vec<(ServerId, &'static str)>,
     /// No server has their latest version afterwards.
     pub lost: Vec<String>,
+    /// Those of `lost` and `outdated` whose latest version the backup has.
+    pub restorable: Vec<String>,
     /// They still have copies, but an acknowledged write is gone.
     pub outdated: Vec<String>,
     pub surviving: Vec<String>,
@@ -31,8 +33,10 @@ pub struct Stoppage {
 impl Trial {
     /// The words below the name of a server that the trial strikes.
     pub fn fault_of(&self, server: ServerId) -> Option<&'static str> {
-        let disturbed = || self.disturbed.iter().find(|(other, _)| *other == server).map(|(_, words)| *words);
-        self.killed.contains(&server).then_some("if killed").or_else(disturbed)
+        if self.killed.contains(&server) {
+            return Some("if killed");
+        }
+        self.disturbed.iter().find(|(other, _)| *other == server).map(|(_, words)| *words)
     }
 }
 
@@ -72,6 +76,21 @@ pub struct Fix {
     /// It completes a sentence, as in "keep 3 copies of draft.txt".
     pub description: String,
     pub commands: Vec<Command>,
-    /// A sentence about its price.
+    /// The sentences about its price.
     pub cost: String,
+}
+
+impl Fix {
+    /// The wordings of its advice. The search's report has both the change and its price.
+    pub fn wordings(&self) -> Vec<String> {
+        let Self { description, cost, .. } = self;
+        let wordings = [
+            format!("A tested fix: {description}. {cost}"),
+            format!("A tested fix: {description}."),
+            format!("There is a tested fix. {cost}"),
+            "There is a tested fix.".to_owned(),
+            String::new(),
+        ];
+        wordings.map(|text| text.trim().to_owned()).into()
+    }
 }

@@ -52,6 +52,7 @@ impl Announcer {
     pub(super) fn observe(&mut self, picture: &Picture, after_fault: bool) {
         let grid = &picture.table.grid;
         let advice = &picture.table.advice;
+        let request = advice.whole_text();
         let mut sentences: Vec<String> = picture.claims.iter().map(TableClaim::sentence).collect();
         let survivors =
             grid.files().filter(|row| after_fault && row.has_survived && grid.files().count() <= ROWS_LIMIT);
@@ -61,22 +62,22 @@ impl Announcer {
         self.said.extend(sentences.iter().cloned());
         sentences.extend(self.new_outage(picture));
         // Marks come and go while the cluster reacts, and there is no advice meanwhile.
-        let is_settled = picture.is_at_rest || !advice.text.is_empty();
+        let is_settled = picture.is_at_rest || !request.is_empty();
         if is_settled && std::mem::replace(&mut self.marks, marks(picture)) != self.marks {
             sentences.extend(self.marks.iter().cloned());
         }
 
         let step = picture.shown_topic.heading();
         // A title without its task would be cut off by it.
-        if !advice.text.is_empty() && std::mem::replace(&mut self.step, step) != self.step {
+        if !request.is_empty() && std::mem::replace(&mut self.step, step) != self.step {
             sentences.extend(self.step.iter().map(|step| format!("Step {step}.")));
         }
         // The button that stops a search is no next step.
-        let prompt =
-            match advice.offer.as_ref().filter(|_| picture.claims != [TableClaim::Attack(AttackFact::Searching)]) {
-                Some(offer) => format!("{} {}", advice.text, next_step::sentence(&offer.label)),
-                None => advice.text.clone(),
-            };
+        let is_searching = picture.claims == [TableClaim::Attack(AttackFact::Searching)];
+        let prompt = match &advice.offer {
+            Some(offer) if !is_searching => format!("{request} {}", next_step::sentence(&offer.label)),
+            _ => request.to_owned(),
+        };
         if std::mem::replace(&mut self.prompt, prompt) != self.prompt && !self.prompt.is_empty() {
             sentences.push(self.prompt.clone());
         }

@@ -13,13 +13,13 @@ use replicarium_session::analysis::{
     Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult, SearchSettings,
 };
 use replicarium_stage::words::short_name;
-use replicarium_table::advice::service::NOT_TRIED;
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::service::{noun, title};
 use replicarium_table::origin::ADDED_SERVERS_LIMIT;
 use replicarium_table::trial::{AttackStep, Fix, Loss, Stoppage};
+use replicarium_table::website::WEBSITE;
 
-use super::replay::{Aftermath, Replay, commands_of};
+use super::replay::{Replay, commands_of};
 use super::report::Report;
 use super::{cost, verdict};
 use crate::story::in_plain_words;
@@ -27,6 +27,10 @@ use crate::story::in_plain_words;
 const SCHEDULES: u64 = 1_000;
 /// A fix is confirmed with this share of the schedules.
 const CONFIRMING_DIVISOR: u64 = 10;
+
+/// What the claim that no kill stops a service rests on.
+const NOT_TRIED: &str =
+    "The visitors' router and the coordinator, which notices failures, are not drawn, and were not tried.";
 
 /// What an attack should try.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +49,6 @@ pub(crate) struct Attack {
     /// There is at least one.
     pub(crate) steps: Vec<AttackStep>,
     pub(crate) losses: Vec<Loss>,
-    pub(crate) aftermath: Option<Box<Aftermath>>,
     pub(crate) failed_calls: u64,
 }
 
@@ -62,7 +65,7 @@ pub(crate) enum Finding {
     /// The fix with how it was tested, if there is one.
     Fix(Option<(Fix, String)>),
     Nothing {
-        /// What was tried.
+        /// The outcome, a line break, and its limits.
         sentence: String,
         can_kill_more: bool,
         report: Option<Report>,
@@ -148,12 +151,20 @@ impl Attacker for Work {
                 }
                 None => match search.result() {
                     Ok(result) => self.conclude(&result?),
-                    Err(error) => refusal(format!("That isn't possible: {error}.")),
+                    Err(error) => refusal(cannot_search(&error)),
                 },
             },
             Phase::Repeating(commands) => {
                 let replay = Replay::of(&commands, &self.session);
-                if replay.is_complete { self.found(commands, replay, None) } else { refusal(OTHER_CLUSTER.to_owned()) }
+                if !replay.is_complete {
+                    return Some(refusal(OTHER_CLUSTER.to_owned()));
+                }
+                // Another fix may follow, and the caption may have no room for its steps.
+                let mut report = None;
+                if !replay.losses.is_empty() || replay.stoppage().is_some() {
+                    report = Some(Report { coverage: "The same attack was repeated.".to_owned(), ..Report::default() });
+                }
+                self.found(commands, replay, report)
             }
             Phase::Fixing { mut fixes, service } => match fixes.go_on(has_time) {
                 Some(_) => {
@@ -168,6 +179,10 @@ impl Attacker for Work {
 }
 
 const OTHER_CLUSTER: &str = "The same attack isn't possible in this cluster.";
+
+fn cannot_search(error: &dyn std::fmt::Display) -> String {
+    format!("The search can't run.\nThe reason: {error}.")
+}
 
 fn refusal(sentence: String) -> Finding {
     Finding::Nothing { sentence, can_kill_more: false, report: None }
@@ -191,16 +206,20 @@ impl Work {
             let file = listed(&remedy.coverage.files.iter().map(|file| short_name(file)).collect::<Vec<_>>());
             format!("the same attack loses nothing, and {file} lost no write in {runs}.")
         };
-        let tested = format!("The fix is to {}. With it, {result}", fix.description);
+        let tested = format!("The fix is to {}. With it, {result} {}", fix.description, fix.cost).trim().to_owned();
         (fix, tested)
     }
 
-    /// What the kills have shown about the services, if none has stopped or overloaded one.
-    fn services_sentence(&self) -> String {
-        let world = self.session.world();
-        match world.service_names().map(noun).collect::<Vec<_>>()[..] {
-            [] => String::new(),
-            ref names => format!(" Those kills alone neither stop nor overload {}. {NOT_TRIED}", listed(names)),
+    /// The limits of a search in which no kill has stopped or overloaded a service.
+    fn limits(&self) -> String {
+        match self.session.world().service_names().collect::<Vec<_>>()[..] {
+            [] => "Other failures could still lose data.".to_owned(),
+            ref names => {
+                let subject = if names == [WEBSITE] { title(WEBSITE) } else { "Every service".to_owned() };
+                format!(
+                    "{subject} survives those kills. The router, the coordinator and other failures were not tried."
+                )
+            }
         }
     }
 
@@ -209,7 +228,7 @@ impl Work {
         let world = self.session.world();
         world.service_names().find_map(|name| {
             let verdict = world.lasting_service_trouble(name)?.verdict;
-            Some(format!("{} is {verdict} even without an attack. Fix that first.", title(name)))
+            Some(format!("{} is {verdict} already.\nFix that before any attack.", title(name)))
         })
     }
 
@@ -238,26 +257,35 @@ impl Work {
         let is_intact =
             |file| self.session.world().acknowledged(file).is_some() && self.session.world().lost_write(file).is_none();
         if !grid.files().any(|row| row.exists() && is_intact(row.file)) {
-            return Err("There is nothing to attack. Write a new file first.".to_owned());
+            return Err("There is nothing to attack.\nWrite a new file first.".to_owned());
         }
         let search = Search::new(&self.session, self.settings.clone());
-        self.phase = Phase::Searching(Box::new(search.map_err(|error| format!("That isn't possible: {error}."))?));
+        self.phase = Phase::Searching(Box::new(search.map_err(|error| cannot_search(&error))?));
         Ok(())
     }
 
     fn conclude(&mut self, result: &SearchResult) -> Finding {
         let view = self.session.view();
-        let report = Report::of(result, &view);
+        let mut report = Report::of(result, &view);
         let Some(found) = &result.counterexample else {
             let world = self.session.copy_of_world();
             let grid = Grid::now(&self.session);
             let blocked =
                 grid.files().find(|row| row.exists() && refuses_writes(&world, &world.ledger_row(row.file), 0));
-            let caveat = match blocked {
+            let limits = match blocked {
                 Some(row) => format!("But {} takes no writes now, so that says little.", short_name(&row.name)),
-                None => "Other failures could still lose data.".to_owned(),
+                None => self.limits(),
             };
-            let sentence = format!("{}{} {caveat}", what_was_tried(result), self.services_sentence());
+            let coverage = &result.coverage;
+            let runs = counted(coverage.schedules, "run");
+            let sentence = if coverage.fatal_disks().is_some_and(|fatal| fatal <= coverage.lost_disks) {
+                report.summary = Some(verdict::sentence(result));
+                format!("This design can lose a write.\n{runs} didn't show it. Details explains why.")
+            } else if coverage.lost_disks == 1 {
+                format!("No write was lost to any one kill, or in {runs}.\n{limits}")
+            } else {
+                format!("No write was lost to any {} kills, or in {runs}.\n{limits}", coverage.lost_disks)
+            };
             let can_kill_more = blocked.is_none() && verdict::next_level(result).is_some();
             return Finding::Nothing { sentence, can_kill_more, report: Some(report) };
         };
@@ -267,7 +295,9 @@ impl Work {
         let replay = Replay::of(&commands, &self.session);
         if replay.losses.is_empty() {
             // A loss that the table can't play must still be reported.
-            return Finding::Nothing { sentence: verdict::sentence(result), can_kill_more: false, report };
+            let sentence =
+                "An acknowledged write would be lost.\nThe table can't play that attack. Details has its steps.";
+            return Finding::Nothing { sentence: sentence.to_owned(), can_kill_more: false, report };
         }
         self.found(commands, replay, report)
     }
@@ -275,7 +305,7 @@ impl Work {
     fn found(
         &mut self,
         commands: Vec<TimedCommand>,
-        Replay { steps, losses, aftermath, failed_calls, .. }: Replay,
+        Replay { steps, losses, failed_calls, .. }: Replay,
         report: Option<Report>,
     ) -> Finding {
         if !losses.is_empty() {
@@ -294,19 +324,6 @@ impl Work {
             );
             self.phase = Phase::Fixing { fixes: Box::new(fixes), service: Some(stoppage.service.clone()) };
         }
-        Finding::Attack(Attack { commands, steps, losses, aftermath, failed_calls }, report)
+        Finding::Attack(Attack { commands, steps, losses, failed_calls }, report)
     }
-}
-
-fn what_was_tried(result: &SearchResult) -> String {
-    let coverage = &result.coverage;
-    if coverage.fatal_disks().is_some_and(|fatal| fatal <= coverage.lost_disks) {
-        return verdict::sentence(result);
-    }
-    let runs = counted(coverage.schedules, "run");
-    let kills = match coverage.lost_disks {
-        1 => "any one kill".to_owned(),
-        count => format!("any {count} kills at once"),
-    };
-    format!("No write was lost to {kills}, or in {runs} with stopped servers, cut wires and kills.")
 }

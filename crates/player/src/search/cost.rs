@@ -71,11 +71,16 @@ pub(super) fn of_fix(before: &Session, commands: &[Command]) -> String {
         more("copy", |grid| grid.files().map(|row| row.contents().count()).sum()),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
-    let price = (!parts.is_empty()).then(|| format!("It costs {}.", listed(&parts)));
-    let has_rule = commands.iter().any(|command| matches!(command, Command::SetPolicy { .. }));
-    let refusal = fewest_down_for_refusal(&after.copy_of_world()).filter(|_| has_rule);
-    let refusal = refusal.map(|down| format!("Writes fail with {} down.", counted(down as u64, "server")));
-    [price, refusal].into_iter().flatten().collect::<Vec<_>>().join(" ")
+    let mut sentences = Vec::new();
+    if !parts.is_empty() {
+        sentences.push(format!("It costs {}.", listed(&parts)));
+    }
+    if commands.iter().any(|command| matches!(command, Command::SetPolicy { .. }))
+        && let Some(down) = fewest_down_for_refusal(&after.copy_of_world())
+    {
+        sentences.push(format!("Writes fail with {} down.", counted(down as u64, "server")));
+    }
+    sentences.join(" ")
 }
 
 fn plural(noun: &str) -> String {

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, Time};
+use replicarium_engine::sim::{Content, FileId, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::ServiceVerdict;
-use replicarium_engine::world::{Command, Direction, OutcomeView};
+use replicarium_engine::world::{Command, Direction, FileRequest, OutcomeView};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::analysis::Counterexample;
 use replicarium_session::{Session, command_label};
@@ -14,15 +14,10 @@ use replicarium_stage::words::short_name;
 use replicarium_stage::words::shortened;
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::row::{CellState, FileRow};
-use replicarium_table::grid::service::Service;
-use replicarium_table::monitor::Monitor;
 use replicarium_table::trial::{AttackStep, Loss, Stoppage, Trial};
-use replicarium_table::verdicts::Verdicts;
 
 /// The time after the last command in which a loss would have shown.
 const SETTLING: Span = Span::from_millis(3_000);
-/// After this time the queues are full.
-const FELT: Span = Span::from_millis(1_000);
 const TEXT_CHARACTERS: usize = 28;
 
 /// The commands that a search has added to a run. Their times are counted from its present.
@@ -32,33 +27,37 @@ pub(super) fn commands_of(found: &Counterexample, session: &Session) -> Vec<Time
     let clock = session.now().since(session.start());
     let added = found.scenario.plan.iter().skip(session.command_history().len());
     let attack = added.filter(|timed| !matches!(timed.command, Command::SetTraffic { .. }));
-    attack.map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(Time::ZERO + clock), ..timed.clone() }).collect()
+    let mut commands: Vec<TimedCommand> = attack
+        .map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(Time::ZERO + clock), ..timed.clone() })
+        .collect();
+    rename_versions(&mut commands, &Grid::now(session));
+    commands
 }
 
-/// The services and their visitors after an attack that has stopped or overloaded one.
-#[derive(Clone, Debug)]
-pub(crate) struct Aftermath {
-    pub(crate) services: Vec<Service>,
-    pub(crate) monitor: Monitor,
-}
-
-impl Aftermath {
-    fn of(attacked: &Session) -> Option<Self> {
-        let mut session = attacked.clone();
-        // The verdict is about the time before a killed instance is replaced.
-        session.stop_replacing_instances();
-        session.advance(session.now() + FELT);
-        let view = session.view();
-        let grid = Grid::of(&session, &view);
-        let monitor = Monitor::of(&session, &grid, &Verdicts::of(&session, &view))?;
-        Some(Self { services: grid.services, monitor })
+/// The search writes short notes, which would make no sense in a picture's cell.
+///
+/// Their replacements have the same size, so that the attack keeps its timing.
+fn rename_versions(commands: &mut [TimedCommand], grid: &Grid) {
+    let mut count = 0;
+    for timed in commands {
+        let (Command::Write { file, content, .. }
+        | Command::ByClient { request: FileRequest::Write { file, content, .. }, .. }
+        | Command::WithOptions { request: FileRequest::Write { file, content, .. }, .. }) = &mut timed.command
+        else {
+            continue;
+        };
+        if grid.row(file).is_some_and(|row| !is_text(row)) {
+            count += 1;
+            let text = if count == 1 { "new version".to_owned() } else { format!("new edit {count}") };
+            let size = content.bytes().len();
+            *content = Content::new(format!("{text:size$}").as_bytes());
+        }
     }
 }
 
 pub(super) struct Replay {
     pub(super) steps: Vec<AttackStep>,
     pub(super) losses: Vec<Loss>,
-    pub(super) aftermath: Option<Box<Aftermath>>,
     pub(super) failed_calls: u64,
     /// Whether the cluster has accepted every command. If not, a survival proves nothing.
     pub(super) is_complete: bool,
@@ -68,8 +67,7 @@ impl Replay {
     pub(super) fn of(commands: &[TimedCommand], real: &Session) -> Self {
         let grid = Grid::now(real);
         let mut session = real.clone();
-        let mut replay =
-            Self { steps: Vec::new(), losses: Vec::new(), aftermath: None, failed_calls: 0, is_complete: true };
+        let mut replay = Self { steps: Vec::new(), losses: Vec::new(), failed_calls: 0, is_complete: true };
         let mut trial = Trial::default();
         let mut rows = grid.rows.clone();
         let mut writes = Vec::new();
@@ -84,9 +82,6 @@ impl Replay {
             note_fault(&mut trial, &timed.command);
             if index + 1 == commands.len() {
                 trial.stoppage = stoppage(&session);
-                if trial.stoppage.is_some() {
-                    replay.aftermath = Aftermath::of(&session).map(Box::new);
-                }
             }
             let end = commands.get(index + 1).map_or(timed.at + SETTLING, |next| next.at);
             session.advance(real.now() + end.since(Time::ZERO));
@@ -134,6 +129,9 @@ impl Replay {
                 None if is_intact => trial.surviving.push(row.name.clone()),
                 None => {}
             }
+            if loss.as_ref().is_some_and(|loss| loss.is_in_backup) {
+                trial.restorable.push(row.name.clone());
+            }
             self.losses.extend(loss);
         }
     }
@@ -163,9 +161,10 @@ fn loss_of(row: &FileRow, is_gone: bool, real: &Session, after: &Session) -> Opt
     let earlier = real.lost_writes(row.file);
     let lost = after.lost_writes(row.file).into_iter().rfind(|lost| !earlier.contains(lost))?;
     let content = after.written_by(lost.operation);
+    let text = if is_text(row) { content.and_then(short_text) } else { None };
     Some(Loss {
         file: row.name.clone(),
-        text: content.filter(|_| is_text(row)).and_then(short_text).map(|text| shortened(&text, TEXT_CHARACTERS)),
+        text: text.map(|text| shortened(&text, TEXT_CHARACTERS)),
         is_whole_file: is_gone,
         is_in_backup: content.is_some() && content == row.backup.as_ref(),
     })
@@ -223,8 +222,8 @@ fn label(command: &Command, grid: &Grid) -> String {
         }
         Command::Crash { server } | Command::CrashProcess { server } => format!("stop {server}, which keeps its disk"),
         Command::Pause { server } => format!("freeze {server}"),
-        Command::Resume { server } => format!("let {server} go on"),
-        Command::HealAll => "mend every wire".to_owned(),
+        Command::Resume { server } => format!("resume {server}"),
+        Command::HealAll => "restore every link".to_owned(),
         Command::CutLink { first: NodeId::Server(server), second: NodeId::Coordinator(_) }
         | Command::CutLink { first: NodeId::Coordinator(_), second: NodeId::Server(server) } => {
             format!("make {server} seem dead, although it runs")

@@ -24,7 +24,7 @@ pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
     let focus = Focus::of(session);
     let is_shown = |event: &Event| focus.is_none_or(|focus| !focus.excludes(&event.kind));
     let events: Vec<Event> = session.events().iter().filter(|event| event.at >= since && is_shown(event)).collect();
-    let mut caption = Caption { topic: Topic::Summary, parts: Vec::new(), claims: Vec::new() };
+    let mut caption = Caption::empty(Topic::Summary);
     let asked = given.iter().rfind(|timed| is_operation(&timed.command)).map(|timed| timed.at);
     let own = view.operations.iter().rfind(|one| Some(one.started) == asked);
     let own = own.filter(|one| one.ended.is_none_or(|ended| ended >= since));

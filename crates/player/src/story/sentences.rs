@@ -61,7 +61,7 @@ pub(super) fn named(mut caption: Caption, session: &Session, view: &View) -> Cap
 
 /// A sentence for each service that is down or overloaded.
 pub(crate) fn service_troubles(session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
-    let mut caption = Caption { topic: Topic::Summary, parts: Vec::new(), claims: Vec::new() };
+    let mut caption = Caption::empty(Topic::Summary);
     services::write_troubles(&mut caption, verdicts);
     named(caption, session, view)
 }

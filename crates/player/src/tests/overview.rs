@@ -9,7 +9,8 @@ use replicarium_table::advice::Step;
 use replicarium_table::backup_task::{BackupDecision, BackupTask, decide};
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::row::{CellState, Flaw, Status};
-use replicarium_table::{Overview, Table, backup};
+use replicarium_table::verdicts::Verdicts;
+use replicarium_table::{Overview, Table, UndoState, backup};
 
 use crate::action::Action;
 use crate::free_play::FreePlay;
@@ -88,7 +89,7 @@ fn shards_are_named_and_too_few_of_them_are_a_lost_file() {
     }
     let overview = Overview::of(&session);
     assert!(overview.table.grid.files().all(|row| row.status == Status::Lost));
-    assert!(overview.caption.text().starts_with("S1, S2 and S3 are gone, and so are their disks."));
+    assert_eq!(overview.caption.text(), "3 files are lost. S3 is gone, and so is its disk.");
 }
 
 #[test]
@@ -131,7 +132,7 @@ fn after_the_loss_of_a_primary_the_advice_is_never_to_restart_it_empty() {
 fn a_run_from_the_front_page_keeps_its_table_and_its_caption() {
     let mut run = FreePlay::new(Session::new(&Arc::new(Scenario::free_play()), 61), Guide::default());
     run.act(Action::Kill(ServerId(1))).unwrap();
-    let overview = Overview::of(run.session());
+    let overview = Overview::with(run.session(), &Verdicts::default(), &UndoState { undoes_kill: true, rescue: None });
     assert_eq!(overview.table.grid, run.picture().table.grid);
     assert_eq!(overview.caption, run.picture().caption());
     assert!(!overview.table.advice.text.contains("Kill S1"));
@@ -159,7 +160,7 @@ fn different_primaries_have_their_badges_in_the_cells() {
     assert_eq!(roles(&session), ["killed", "running", "running"]);
     let overview = Overview::of(&session);
     assert!(overview.table.grid.has_roles_in_cells());
-    assert!(overview.caption.text().contains("S2 and S3 took over as primaries of different files."));
+    assert!(overview.caption.text().contains("S2 and S3 took over different files."));
 }
 
 #[test]
@@ -287,4 +288,21 @@ fn a_website_beside_a_workload_is_marked_and_is_down_once_it_is_cut_off() {
     assert!(
         Overview::of(&session).caption.text().contains(&format!("down for its visitors, who can't reach {server}."))
     );
+}
+
+#[test]
+fn the_wanted_number_of_copies_stays_during_a_repair() {
+    let text = "version = 2\ncluster.servers = 3\nfiles = [{ name = 'a.txt', text = 'Hello', copies = 2 }]";
+    let mut session = Session::new(&Arc::new(Scenario::parse("mine.toml", text).unwrap()), 61);
+    let row = |session: &Session| Overview::of(session).table.grid.rows[0].clone();
+    let server = row(&session).holders[0];
+    session.apply(Command::Kill { server }).unwrap();
+    let mut fewest_placed = 2;
+    for _ in 0..40 {
+        session.advance(session.now() + Span::from_millis(100));
+        let row = row(&session);
+        assert_eq!(row.wanted_label(), "2");
+        fewest_placed = fewest_placed.min(row.placed.len());
+    }
+    assert_eq!((fewest_placed, row(&session).holders.len()), (1, 2));
 }

@@ -31,14 +31,14 @@ fn give(session: &mut Session, command: Command) {
     session.advance(session.now() + Span::from_millis(2_500));
 }
 
-/// The table's caption and the lab's hint say it, and the row has the verdict.
+/// The table's caption and the lab's hint say it, each in its own words, and the row has the verdict.
 #[track_caller]
-fn assert_shown(session: &Session, verdict: ServiceVerdict, sentence: &str) {
+fn assert_shown(session: &Session, verdict: ServiceVerdict, [in_caption, in_hint]: [&str; 2]) {
     let overview = Overview::of(session);
     let view = session.view();
-    for text in [overview.caption.text(), hint(session, &view, &Verdicts::of(session, &view)).text] {
-        assert!(text.contains(sentence), "{text}");
-    }
+    assert_eq!(overview.caption.headline().text(), in_caption);
+    let text = hint(session, &view, &Verdicts::of(session, &view)).text;
+    assert!(text.contains(in_hint), "{text}");
     let in_story = Overview::of_story(&Run::new(session.clone()));
     for overview in [overview, in_story, Overview::of_exercise(session, &Verdicts::default())] {
         assert_eq!(overview.verdicts().unwrap().get("website").unwrap().row.verdict, verdict);
@@ -61,7 +61,11 @@ fn follow_offer(session: &mut Session) {
 fn a_website_whose_file_waits_for_an_operator_is_down() {
     let mut session = website("policy.failover = 'manual'", "instances = 2\nservers = ['S2', 'S3']\ntraffic = 30");
     give(&mut session, Command::Kill { server: ServerId(1) });
-    assert_shown(&session, ServiceVerdict::Down, "The website is down, because it can't read its file.");
+    assert_shown(
+        &session,
+        ServiceVerdict::Down,
+        ["The website is down, because it can't read a.txt.", "The website is down, because it can't read its file."],
+    );
     follow_offer(&mut session);
 }
 
@@ -72,7 +76,7 @@ fn a_website_is_down_for_visitors_who_are_cut_off() {
         let mut session = website(&settings, "instances = 2\nservers = ['S1', 'S2']\ntraffic = 30");
         let side = vec![ServerId(2).into(), NodeId::Client(ClientId(1))];
         give(&mut session, Command::Partition { side, direction: Direction::Both });
-        assert_shown(&session, ServiceVerdict::Down, "The website is down for its visitors, who can't reach S1.");
+        assert_shown(&session, ServiceVerdict::Down, ["The website is down for its visitors, who can't reach S1."; 2]);
         assert_eq!(Overview::of(&session).table.grid.services[0].servers(InstanceState::Unreachable), [ServerId(1)]);
         follow_offer(&mut session);
     }
@@ -81,16 +85,21 @@ fn a_website_is_down_for_visitors_who_are_cut_off() {
 #[test]
 fn an_overload_is_shown_and_its_offer_ends_it() {
     let mut session = website("", "instances = 1\ntraffic = 150");
-    assert_shown(&session, ServiceVerdict::Overloaded, "The website is overloaded.");
+    assert_shown(
+        &session,
+        ServiceVerdict::Overloaded,
+        ["More visitors come than S1 can serve.", "The website is overloaded."],
+    );
     follow_offer(&mut session);
 }
 
 #[test]
 fn an_exercise_has_the_verdict_but_no_mark() {
     let session = website("", "instances = 1\nservers = ['S2']");
-    assert_shown(&session, ServiceVerdict::AtRisk, "The website runs on S2.");
+    assert_shown(&session, ServiceVerdict::AtRisk, ["The website runs on S2."; 2]);
     let is_marked = |overview: Overview| overview.table.monitor.unwrap().mark(ServerId(2)).is_some();
     assert!(is_marked(Overview::of(&session)));
+    assert!(is_marked(Overview::of_story(&Run::new(session.clone()))));
     assert!(!is_marked(Overview::of_exercise(&session, &Verdicts::default())));
 }
 

@@ -55,7 +55,10 @@ pub struct Offer {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Advice {
+    /// What the caption shows.
     pub text: String,
+    /// Its wordings, from the whole to the shortest.
+    pub wordings: Vec<String>,
     /// What the text states about the files.
     pub claims: Vec<TableClaim>,
     pub offer: Option<Offer>,
@@ -69,7 +72,7 @@ pub struct Advice {
 
 impl Advice {
     pub fn hint(text: impl Into<String>) -> Self {
-        Self { text: text.into(), ..Self::default() }
+        Self::default().after(&text.into())
     }
 
     pub fn offer(text: impl Into<String>, label: impl Into<String>, command: Command) -> Self {
@@ -87,9 +90,36 @@ impl Advice {
         self
     }
 
-    /// Begins the text with a sentence.
-    pub fn after(self, sentence: &str) -> Self {
-        Self { text: format!("{sentence} {}", self.text).trim().to_owned(), ..self }
+    /// Begins the text with a sentence, which is the first to be left out.
+    pub fn after(mut self, sentence: &str) -> Self {
+        if !sentence.is_empty() {
+            if self.wordings.is_empty() {
+                self.wordings.push(String::new());
+            }
+            self.text = format!("{sentence} {}", self.text).trim().to_owned();
+            self.wordings.insert(0, self.text.clone());
+        }
+        self
+    }
+
+    /// Replaces the text with the first of these wordings. A risk is in all of them, so that it is never left out.
+    pub fn worded(self, wordings: Vec<String>) -> Self {
+        Self { text: wordings.first().cloned().unwrap_or_default(), wordings, ..self }
+    }
+
+    /// The text before it was shortened.
+    pub fn whole_text(&self) -> &str {
+        self.wordings.first().unwrap_or(&self.text)
+    }
+
+    /// Takes the first wording with at most so many characters, or else the shortest.
+    pub fn shorten(&mut self, room: usize) {
+        let fits = |text: &&String| text.chars().count() <= room;
+        if !fits(&&self.text)
+            && let Some(text) = self.wordings.iter().find(fits).or(self.wordings.last())
+        {
+            self.text.clone_from(text);
+        }
     }
 
     pub fn pointing_at(self, command: Command) -> Self {

@@ -18,10 +18,10 @@ pub fn beside_table(session: &Session, view: &View, grid: &Grid) -> Advice {
         Some(outage) => outage,
         None if button.is_some() || restart.is_some() || session.world().is_restoring() => String::new(),
         None if grid.files().next().is_none() => "Write a file, and watch where it goes.".to_owned(),
-        None => "Kill a server: which files survive?".to_owned(),
+        None => "Kill a server. Which files survive?".to_owned(),
     };
     let offer = button.map(|Remedy { label, command, .. }| Offer { label, step: Step::Give(command) });
-    Advice { text, offer, ..Advice::default() }
+    Advice { offer, ..Advice::hint(text) }
 }
 
 /// A fault ends only after the user has seen what survives it.

@@ -1,7 +1,7 @@
 //! How to repair what is broken. It depends on the world alone, so all views give the same answer.
 
 use replicarium_engine::replication::Failover;
-use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{self, Command, Intervention, ServerStatus, ServerView, View};
 use replicarium_session::Session;
@@ -23,19 +23,14 @@ impl Remedy {
         Self { reason, label: intervention.to_string(), command }
     }
 
-    fn of_engine(mut advice: world::Advice) -> Self {
+    pub(super) fn of_engine(mut advice: world::Advice) -> Self {
         let command = advice.command();
         advice.file = short_name(&advice.file);
         Self::new(advice.reason(), advice.intervention, command)
     }
 }
 
-/// What a file waits for, if the cluster can't end that wait by itself.
-pub fn of_file(session: &Session, file: FileId) -> Option<Remedy> {
-    session.advice(file).map(Remedy::of_engine)
-}
-
-/// The same for the adjustable file that is worst off.
+/// What the adjustable file that is worst off waits for, if the cluster can't end that wait by itself.
 pub fn most_urgent(session: &Session, view: &View) -> Option<Remedy> {
     let stored = view.ledger.rows.iter().filter(|row| row.verdict.is_intact() && row.verdict != Verdict::Deleted);
     let adjustable = stored.filter(|row| session.world().is_adjustable(row.file));

@@ -15,8 +15,7 @@ use crate::verdicts::Verdict;
 use crate::website::FEW;
 
 /// What a claim that no single point of failure is left rests on.
-pub const NOT_TRIED: &str =
-    "The visitors' router and the coordinator, which notices failures, are not drawn, and were not tried.";
+pub const NOT_TRIED: &str = "The visitors' router and the coordinator were not tried.";
 const SHARE_LOAD: &str = "Share the load";
 
 impl<'a> Situation<'a> {
@@ -28,7 +27,9 @@ impl<'a> Situation<'a> {
     pub fn service_advice(&self) -> Option<Advice> {
         let service = self.grid.shown_service()?;
         let has_visitors = service.calls_per_second > 0;
-        if let Some(advice) = self.end_trouble().filter(|advice| has_visitors || *advice != Advice::default()) {
+        if let Some(advice) = self.end_trouble()
+            && (has_visitors || advice != Advice::default())
+        {
             return Some(advice);
         }
         if !has_visitors {
@@ -53,7 +54,9 @@ impl<'a> Situation<'a> {
         let verdict = self.verdict(service).filter(|verdict| verdict.is_down())?;
         let file = service.reads.as_ref().and_then(|name| self.grid.row(name));
         if let Some(row) = file.filter(|row| !row.exists()) {
-            if let Some(advice) = self.restore(row).filter(|_| row.backup.is_some()) {
+            if row.backup.is_some()
+                && let Some(advice) = self.restore(row)
+            {
                 return Some(advice);
             }
             if !self.has_requests() && self.has_staying_server() {
@@ -85,16 +88,22 @@ impl<'a> Situation<'a> {
             _ => {
                 let clauses: Vec<String> = steps.iter().map(|step| clause(step.intervention)).collect();
                 let label = if shares_load { SHARE_LOAD } else { "Add capacity" };
-                Advice::with_step(format!("The fix is to {}.", listed(&clauses)), label, Step::GiveAll(commands))
+                let wordings = vec![
+                    format!("The fix is to {}.", listed(&clauses)),
+                    format!("The fix takes {} steps.", steps.len()),
+                    String::new(),
+                ];
+                Advice::with_step("", label, Step::GiveAll(commands)).worded(wordings)
             }
         }
     }
 
-    /// Whether the cluster is about to have another instance.
+    /// Whether the cluster is about to start or move an instance.
     pub fn awaits_instance(&self, service: &Service) -> bool {
         let has_room = !service.servers(InstanceState::Free).is_empty();
         let is_replacing = has_room && self.session.world().awaited_replacement(service.id).is_some();
-        !self.is_at_rest && (is_replacing || !service.servers(InstanceState::Starting).is_empty())
+        let is_moving = self.grid.columns.iter().any(|column| column.is_leaving && column.is_running());
+        !self.is_at_rest && (is_replacing || is_moving || !service.servers(InstanceState::Starting).is_empty())
     }
 
     /// The next step towards so many running instances. None if they run.
@@ -112,8 +121,8 @@ impl<'a> Situation<'a> {
                 Advice::offer(reason, "Add an instance", service.start_on(server))
             }
             (Some(server), _) => Advice::offer(reason, "Add a standby", service.start_on(server)),
-            (None, Some(column)) => bring_back(column, &format!("{reason} It needs a running server.")),
-            (None, None) => self.another_server(format!("{reason} It needs a server of its own.").trim()),
+            (None, Some(column)) => bring_back(column, "Another instance needs a running server.").after(reason),
+            (None, None) => self.another_server("Another instance needs a server of its own.").after(reason),
         })
     }
 
@@ -141,7 +150,9 @@ impl<'a> Situation<'a> {
     /// The redundancy that may remove a mark.
     fn against(&self, point: &SinglePoint, service: &Service) -> Option<Advice> {
         let file = service.reads.as_ref().and_then(|name| self.grid.row(name));
-        if let Some(row) = file.filter(|_| point.trouble.lacks_file) {
+        if point.trouble.lacks_file
+            && let Some(row) = file
+        {
             let is_copying = !self.is_at_rest && !receivers(row, self.grid).is_empty();
             return Some(if is_copying { Advice::default() } else { self.second_copy(row) });
         }

@@ -1,6 +1,6 @@
-//! The advice beside the table of free play.
+//! The advice beside the table.
 
-use replicarium_engine::world::{Command, OutcomeView, Placement, View};
+use replicarium_engine::world::{Command, Intervention, OutcomeView, Placement, TakeoverRisk, View};
 use replicarium_session::Session;
 use replicarium_stage::words::{list, short_name};
 
@@ -86,13 +86,13 @@ impl<'a> Situation<'a> {
                 files.push(short_name(file));
             }
         }
-        let writes = if files.is_empty() {
-            String::new()
-        } else {
-            format!(", including your writes of {}", list(&files, 3, "files"))
-        };
-        let text = format!("This is a replay. An action now discards what you did later{writes}.");
-        Advice::with_step(text, "Back to now", Step::BackToNow)
+        let warning = "This is a replay. An action now discards what you did later";
+        let mut wordings = vec![format!("{warning}."), "An action now discards your later work.".to_owned()];
+        if !files.is_empty() {
+            let writes = [list(&files, 3, "files"), list(&files, 1, "files")];
+            wordings.splice(..0, writes.map(|files| format!("{warning}, including your writes of {files}.")));
+        }
+        Advice::with_step("", "Back to now", Step::BackToNow).worded(wordings)
     }
 
     fn remedy(&self) -> Option<Advice> {
@@ -130,7 +130,7 @@ impl<'a> Situation<'a> {
                 || command.is_fault()
                 || matches!(command, Command::Restore { .. } | Command::RestoreFile { .. })
         })?;
-        is_request(last).then_some((self.grid.row(&operation.name)?, last))
+        if is_request(last) { Some((self.grid.row(&operation.name)?, last)) } else { None }
     }
 
     fn takes_writes(&self, row: &FileRow) -> bool {
@@ -151,8 +151,22 @@ impl<'a> Situation<'a> {
     }
 
     fn advice_of_engine(&self, row: &FileRow) -> Option<Advice> {
-        let Remedy { reason, label, command } = remedy::of_file(self.session, row.file)?;
-        Some(if command == ADD_SERVER { self.another_server(&reason) } else { Advice::offer(reason, label, command) })
+        let advice = self.session.advice(row.file)?;
+        let intervention = advice.intervention;
+        let Remedy { reason, label, command } = Remedy::of_engine(advice);
+        Some(match intervention {
+            Intervention::Promote(server, risk) | Intervention::ForceConfiguration(server, risk) => {
+                let in_brief = match risk {
+                    TakeoverRisk::InSync => format!("{server} is in sync, and can take over."),
+                    TakeoverRisk::Outdated => format!("{server} lacks the latest version."),
+                    _ => format!("{server} may lack the latest version."),
+                };
+                let risk = reason.rsplit_once(". ").map_or(&*reason, |(_, risk)| risk).to_owned();
+                Advice::offer("", label, command).worded(vec![reason, risk, in_brief])
+            }
+            _ if command == ADD_SERVER => self.another_server(&reason),
+            _ => Advice::offer(reason, label, command),
+        })
     }
 
     fn finish_removal(&self) -> Option<Advice> {
@@ -168,7 +182,7 @@ impl<'a> Situation<'a> {
         };
         match remedy::end_fault(self.view) {
             Some(remedy) => because(reason, remedy),
-            None => Advice::hint(format!("{reason} {limit}")),
+            None => Advice::hint(limit).after(reason),
         }
     }
 
@@ -200,8 +214,8 @@ impl<'a> Situation<'a> {
         let Rescue { file, server } = self.rescue?;
         let row = self.grid.row(file).filter(|row| row.exists())?;
         let is_killed = given(self.session).next_back() == Some(&Command::Kill { server: *server });
-        (is_killed && row.holders.iter().any(|holder| row.in_sync.contains(holder)))
-            .then(|| claim(row, FileFact::SavedByCopy))
+        let has_copy = row.holders.iter().any(|holder| row.in_sync.contains(holder));
+        if is_killed && has_copy { Some(claim(row, FileFact::SavedByCopy)) } else { None }
     }
 
     fn after_rescue(&self) -> Option<Advice> {
@@ -270,8 +284,10 @@ impl<'a> Situation<'a> {
     pub fn complete_write_quorum(&self, row: &FileRow) -> Option<Advice> {
         let needed = row.protocol.quorums()?.write;
         let own = || self.grid.columns.iter().filter(|column| row.placed.contains(&column.id));
-        let running = own().filter(|column| column.is_running()).count();
-        let away = own().find(|column| !column.is_running()).filter(|_| running < needed)?;
+        if own().filter(|column| column.is_running()).count() >= needed {
+            return None;
+        }
+        let away = own().find(|column| !column.is_running())?;
         Some(bring_back(away, "Too few of its servers are running for a quorum."))
     }
 
@@ -292,7 +308,7 @@ impl<'a> Situation<'a> {
         if row.exists() {
             let missing = claim(row, FileFact::StoredOn(Vec::new()));
             let is_offline = self.grid.columns.iter().any(|column| row.is_offline_on(column.id));
-            let Some(content) = row.primary.and_then(|primary| row.content_on(primary)).filter(|_| !is_offline) else {
+            let (Some(content), false) = (row.primary.and_then(|primary| row.content_on(primary)), is_offline) else {
                 return Some(self.reach(row).after_claim(missing));
             };
             let write = Command::Write { file, content: content.clone(), placement: Placement::EveryServer };
@@ -349,7 +365,7 @@ impl<'a> Situation<'a> {
         if let Some(server) = primary
             && !given(self.session).any(Command::is_fault)
         {
-            return Advice::hint(format!("Kill {server}: which files survive?"));
+            return Advice::hint(format!("Kill {server}. Which files survive?"));
         }
         if !self.is_at_rest || self.while_copying().is_some() {
             return Advice::default();

@@ -35,6 +35,7 @@ pub struct Caption {
     pub topic: Topic,
     /// Its text, in parts.
     pub parts: Vec<(Tone, String)>,
+    /// What a story's narrator states in it. The claims of a table stand beside its caption.
     pub claims: Vec<StoryClaim>,
 }
 
@@ -46,6 +47,12 @@ impl PartialEq for Caption {
 }
 
 impl Caption {
+    /// A caption without any sentence yet.
+    #[must_use]
+    pub fn empty(topic: Topic) -> Self {
+        Self { topic, parts: Vec::new(), claims: Vec::new() }
+    }
+
     /// A caption without emphasis.
     #[must_use]
     pub fn plain(topic: Topic, text: &str) -> Self {

@@ -1,9 +1,13 @@
-//! What the page says about a table, as data. Each claim prints its own sentence, so a test judges the claim and never
-//! parses English.
+//! What the table's caption says about a run, as data. Each claim prints its own words, so a test judges the claim and
+//! never parses English.
+//!
+//! The [`writer`] lists the claims of a moment, and [`fit`] chooses those that its two lines have room for.
 
+mod lines;
 pub mod service;
 pub mod writer;
 
+use replicarium_engine::check::SiteDifference;
 use replicarium_engine::client::Refusal;
 use replicarium_engine::sim::{Content, ServerId, Span};
 use replicarium_engine::text::{counted, listed};
@@ -11,15 +15,22 @@ use replicarium_engine::world::OperationKind;
 use replicarium_stage::scene::short_text;
 use replicarium_stage::words::{list, short_name};
 
+pub use self::lines::{caption, fit};
 use self::service::ServiceFact;
-use crate::caption::{Caption, Tone, Topic};
+use crate::caption::{HEADLINE_LIMIT, Tone};
+use crate::grid::column::ServerState;
 use crate::grid::service::{noun, title};
 use crate::trial::{Loss, Stoppage, Trial};
 
-/// One sentence. Files are named in full.
+/// Files whose names take more characters together are counted.
+const NAMES_LIMIT: usize = 23;
+
+/// One outcome, perhaps with a remark. Files are named in full.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TableClaim {
     Server(ServerId, ServerFact),
+    /// Each of these servers is in this state.
+    Servers(Vec<ServerId>, ServerState),
     File(String, FileFact),
     /// Something that is true of each of these files.
     Files(Vec<String>, Fate),
@@ -52,17 +63,14 @@ pub enum AttackFact {
         /// If a write of the attack got no ack, the servers that have it.
         unacknowledged_on: Option<Vec<ServerId>>,
     },
-    /// The search's own sentence.
+    /// The search's own outcome, a line break, and its limits.
     NothingFound(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ServerFact {
-    Killed,
-    Crashed,
-    CutOff,
-    /// It was a primary, and has no successor yet.
-    Silent,
+    /// It had this role, and has no successor yet.
+    Silent(&'static str),
     Joined,
     Leaving,
     Removed,
@@ -70,13 +78,16 @@ pub enum ServerFact {
         is_empty: bool,
     },
     AskedToLead,
-    Leads(Vec<String>),
+    /// It has this role for these files.
+    Leads(&'static str, Vec<String>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FileFact {
     /// Exactly these running servers have its latest version. There may be none.
     StoredOn(Vec<ServerId>),
+    /// Exactly these running servers have a shard of its latest version.
+    ShardsOn(Vec<ServerId>),
     OnlyOn(ServerId),
     /// Several running servers have its latest version.
     Redundant,
@@ -84,6 +95,10 @@ pub enum FileFact {
     UpToDate,
     SurvivesUnacknowledged(Vec<ServerId>),
     InBackup,
+    /// So many of its copies or shards are corrupt.
+    Corrupt(usize),
+    /// Two sites have different contents of it.
+    Differs(SiteDifference),
     /// The last action has killed this server, and neither another nor the backup had the file.
     HadLastCopy(ServerId),
     /// The last action has killed a server that had the file, and another still has it.
@@ -122,6 +137,10 @@ pub enum RequestFact {
     NoServerAnswers,
     /// None if there is no such file.
     Returned(Option<Content>),
+    /// The read has missed a write that was acknowledged before it began.
+    Stale,
+    Corrupt,
+    Siblings(usize),
     Deleted {
         has_backup: bool,
     },
@@ -138,11 +157,13 @@ pub enum ClusterFact {
         servers: usize,
         files: usize,
     },
-    Split,
+    LinksCut(usize),
     Healed,
-    Electing,
+    /// Some file awaits a server with this role.
+    Electing(&'static str),
     /// Without `files`, the servers lead every file.
     TookOver {
+        role: &'static str,
         servers: Vec<ServerId>,
         files: Option<Vec<String>>,
     },
@@ -151,7 +172,6 @@ pub enum ClusterFact {
     TryingPairs,
     WouldLose(Trial),
     SurvivesAnyPair,
-    SeveralPrimaries,
     CopyingSeveral,
     SafeFiles {
         safe: usize,
@@ -168,37 +188,51 @@ pub enum ClusterFact {
     WaitsForAcks(bool),
 }
 
-/// The claims' sentences, each with its emphasis.
-pub fn caption(claims: &[TableClaim]) -> Caption {
-    let mut caption = Caption::plain(Topic::Summary, "");
-    caption.parts.clear();
-    for claim in claims {
-        if !caption.parts.is_empty() {
-            caption.parts.push((Tone::Plain, " ".to_owned()));
-        }
-        caption.parts.push((claim.tone(), claim.sentence()));
-    }
-    caption
-}
-
 fn file_names(files: &[String]) -> String {
-    list(&files.iter().map(|name| short_name(name)).collect::<Vec<_>>(), 2, "files")
+    let names = list(&files.iter().map(|name| short_name(name)).collect::<Vec<_>>(), 2, "files");
+    if names.chars().count() <= NAMES_LIMIT { names } else { counted(files.len() as u64, "file") }
 }
 
 fn server_names(servers: &[ServerId]) -> String {
-    list(servers, 4, "servers")
+    list(servers, 3, "servers")
+}
+
+/// The full wording, if a headline has room for it.
+fn full_or(full: String, short: String) -> String {
+    if full.chars().count() <= HEADLINE_LIMIT { full } else { short }
 }
 
 impl TableClaim {
+    /// Its outcome with its remark.
     pub fn sentence(&self) -> String {
+        self.words().replace('\n', " ")
+    }
+
+    /// The outcome fits a headline. A line break precedes the remark.
+    fn words(&self) -> String {
         match self {
-            Self::Server(server, fact) => fact.sentence(*server),
-            Self::File(file, fact) => fact.sentence(&short_name(file)),
-            Self::Files(files, fate) => fate.sentence(files),
-            Self::Request(file, kind, fact) => fact.sentence(&short_name(file), *kind),
-            Self::Cluster(fact) => fact.sentence(),
-            Self::Attack(fact) => fact.sentence(),
-            Self::OfService(name, fact) => fact.sentence(name),
+            Self::Server(server, fact) => fact.words(*server),
+            Self::Servers(servers, state) => state_words(servers, *state),
+            Self::File(file, fact) => fact.words(&short_name(file)),
+            Self::Files(files, fate) => fate.words(&file_names(files), files.len()),
+            Self::Request(file, kind, fact) => fact.words(&short_name(file), *kind),
+            Self::Cluster(fact) => fact.words(),
+            Self::Attack(fact) => fact.words(),
+            Self::OfService(name, fact) => fact.words(name),
+        }
+    }
+
+    /// For a line that is crowded with bad news. The rows have the names and the reasons.
+    fn brief(&self) -> String {
+        match self {
+            Self::Files(files, Fate::WriteLost) => format!("{} lost a write.", counted(files.len() as u64, "file")),
+            Self::Files(files, fate) => fate.words(&counted(files.len() as u64, "file"), files.len()),
+            Self::File(file, FileFact::SurvivesUnacknowledged(_)) => {
+                format!("{} survives, but got no ack.", short_name(file))
+            }
+            Self::OfService(name, ServiceFact::Overloaded { .. }) => format!("{} is overloaded.", title(name)),
+            Self::OfService(name, fact) if fact.is_outage() => ServiceFact::Down.words(name),
+            _ => self.sentence(),
         }
     }
 
@@ -208,7 +242,7 @@ impl TableClaim {
                 self,
                 Self::File(_, FileFact::SurvivesUnacknowledged(_))
                     | Self::Request(.., RequestFact::NoServerAnswers)
-                    | Self::Cluster(ClusterFact::WriteUnanswered)
+                    | Self::Cluster(ClusterFact::WriteUnanswered | ClusterFact::BackedUpExcept(_))
             )
     }
 
@@ -219,8 +253,12 @@ impl TableClaim {
             | Self::Request(.., RequestFact::Acknowledged)
             | Self::Cluster(ClusterFact::Restored(_) | ClusterFact::SurvivesAnyPair) => Tone::Good,
             Self::Files(_, Fate::Lost | Fate::WriteLost)
+            | Self::File(_, FileFact::Corrupt(_) | FileFact::Differs(SiteDifference { has_same_updates: true, .. }))
             | Self::Attack(AttackFact::WouldLose(_) | AttackFact::WouldStop(_))
-            | Self::Request(.., RequestFact::Refused(_) | RequestFact::TimedOut)
+            | Self::Request(
+                ..,
+                RequestFact::Refused(_) | RequestFact::TimedOut | RequestFact::Stale | RequestFact::Corrupt,
+            )
             | Self::Cluster(ClusterFact::RestoreFailed | ClusterFact::WouldLose(_)) => Tone::Bad,
             Self::OfService(_, fact) if fact.is_trouble() => Tone::Bad,
             Self::Files(_, Fate::Unavailable) => Tone::Strong,
@@ -230,124 +268,142 @@ impl TableClaim {
 }
 
 impl AttackFact {
-    fn sentence(&self) -> String {
+    fn words(&self) -> String {
         match self {
             Self::Searching => "Searching for a way to lose a write…".to_owned(),
-            Self::Step { label, is_first: true } => {
-                format!("The attack runs on a copy of your cluster. First: {label}.")
-            }
-            Self::Step { label, .. } => format!("Then: {label}."),
-            Self::WouldLose(losses) => {
-                let Loss { file, text, is_whole_file, is_in_backup } = &losses[0];
-                let name = short_name(file);
-                let what = match (text, is_whole_file) {
-                    (Some(text), true) => format!("{name}, which says “{text}”"),
-                    (Some(text), false) => format!("“{text}”, the latest write to {name}"),
-                    (None, true) => name,
-                    (None, false) => format!("the latest write to {name}"),
+            Self::Step { label, is_first } => {
+                let (order, scope) =
+                    if *is_first { ("First", "The attack runs on a copy of your cluster.") } else { ("Then", "") };
+                let (action, effect) = match label.rsplit_once(", which ") {
+                    Some((action, effect)) => (action, format!("It {effect}. ")),
+                    None => (label.as_str(), String::new()),
                 };
-                match losses.len() - 1 {
-                    0 if *is_in_backup => format!("Only the backup would keep {what}."),
-                    0 => format!("You would lose {what}."),
-                    1 => format!("You would lose {what}, and more in {}.", short_name(&losses[1].file)),
-                    more => format!("You would lose {what}, and more in {more} other files."),
-                }
+                format!("{order}: {action}.\n{effect}{scope}").trim_end().to_owned()
             }
+            Self::WouldLose(losses) => loss_words(losses),
             Self::WouldStop(Stoppage { service, is_overload: true }) => {
                 format!("That would overload {}.", noun(service))
             }
-            Self::WouldStop(Stoppage { service, .. }) => {
-                format!("{} would be down.", title(service))
-            }
+            Self::WouldStop(Stoppage { service, .. }) => format!("{} would be down.", title(service)),
             Self::StaysUp { service, failed_calls: 0 } => format!("{} now survives the same attack.", title(service)),
             Self::StaysUp { service, failed_calls } => format!(
-                "{} now recovers from the same attack, after {} got no page.",
+                "{} now recovers from the same attack.\nUntil then, {} got no page.",
                 title(service),
                 counted(*failed_calls, "visitor")
             ),
-            Self::Survived { unacknowledged_on: None } => "The same attack now loses nothing.".to_owned(),
-            Self::Survived { unacknowledged_on: Some(holders) } if holders.is_empty() => {
-                "The same attack now loses nothing, because its write is never acknowledged.".to_owned()
+            Self::Survived { unacknowledged_on } => {
+                let remark = match unacknowledged_on.as_deref() {
+                    None => String::new(),
+                    Some([]) => "\nIts write is never acknowledged.".to_owned(),
+                    Some([holder]) => format!("\nIts write gets no ack, but {holder} keeps it."),
+                    Some(holders) => format!("\nIts write gets no ack, but {} keep it.", server_names(holders)),
+                };
+                format!("The same attack now loses nothing.{remark}")
             }
-            Self::Survived { unacknowledged_on: Some(holders) } => {
-                let keep = if holders.len() == 1 { "keeps" } else { "keep" };
-                format!("The same attack now loses nothing. Its write gets no ack, but {} {keep} it.", listed(holders))
-            }
-            Self::NothingFound(sentence) => sentence.clone(),
+            Self::NothingFound(words) => words.clone(),
         }
     }
 }
 
+fn loss_words(losses: &[Loss]) -> String {
+    let names = |losses: &[&Loss]| file_names(&losses.iter().map(|loss| loss.file.clone()).collect::<Vec<_>>());
+    let (restorable, for_good): (Vec<&Loss>, Vec<&Loss>) = losses.iter().partition(|loss| loss.is_in_backup);
+    let name = names(&for_good);
+    let short = match for_good[..] {
+        [] => return format!("{} would need a restore.", names(&restorable)),
+        _ if for_good.iter().all(|loss| loss.is_whole_file) => format!("You would lose {name}."),
+        [_] => format!("You would lose the latest write to {name}."),
+        _ => format!("You would lose writes to {name}."),
+    };
+    match for_good[..] {
+        [Loss { text: Some(text), is_whole_file: true, .. }] => {
+            full_or(format!("You would lose {name}, which says “{text}”."), short)
+        }
+        [Loss { text: Some(text), .. }] => {
+            full_or(format!("You would lose “{text}”, the latest write to {name}."), short)
+        }
+        _ => short,
+    }
+}
+
+fn state_words(servers: &[ServerId], state: ServerState) -> String {
+    let [singular, plural] = match state {
+        ServerState::Killed => ["is gone, and so is its disk", "are gone, and so are their disks"],
+        ServerState::Crashed => ["has crashed, but its disk is intact", "have crashed, but their disks are intact"],
+        ServerState::Paused => ["is paused", "are paused"],
+        ServerState::CutOff => ["is cut off from the network", "are cut off from the rest"],
+        ServerState::Running => ["is running", "are running"],
+    };
+    format!("{} {}.", server_names(servers), if servers.len() == 1 { singular } else { plural })
+}
+
 impl ServerFact {
-    fn sentence(&self, server: ServerId) -> String {
+    fn words(&self, server: ServerId) -> String {
         match self {
-            Self::Killed => format!("{server} is gone, and so is its disk."),
-            Self::Crashed => format!("{server} has crashed, but its disk is intact."),
-            Self::CutOff => format!("{server} is cut off from the network."),
-            Self::Silent => format!("{server}, the primary, stopped answering."),
+            Self::Silent(role) => format!("{server}, the {role}, stopped answering."),
             Self::Joined => format!("{server} has joined."),
             Self::Leaving => format!("{server} is leaving."),
             Self::Removed => format!("{server} has been removed."),
             Self::Restarted { is_empty: true } => format!("{server} restarted with an empty disk."),
             Self::Restarted { is_empty: false } => format!("{server} restarted with its old disk."),
-            Self::AskedToLead => format!("{server} was asked to take over as primary."),
-            Self::Leads(files) => format!("{server} is the primary of {}.", file_names(files)),
+            Self::AskedToLead => format!("{server} was asked to take over."),
+            Self::Leads(role, files) => format!("{server} is the {role} of {}.", file_names(files)),
         }
     }
 }
 
 impl FileFact {
-    fn sentence(&self, name: &str) -> String {
+    fn words(&self, name: &str) -> String {
         match self {
-            Self::StoredOn(servers) if servers.is_empty() => {
-                format!("No running server has the latest version of {name}.")
-            }
-            Self::StoredOn(servers) => format!("{name} is on {}.", server_names(servers)),
+            Self::StoredOn(servers) if servers.is_empty() => format!("No running server has the latest {name}."),
+            Self::StoredOn(servers) => format!("{name} is on {}.", list(servers, 4, "servers")),
+            Self::ShardsOn(servers) => format!("{name} has shards on {}.", list(servers, 4, "servers")),
             Self::OnlyOn(server) => format!("{name} is only on {server}."),
-            Self::Redundant => format!("{name} has a spare copy. That is redundancy."),
+            Self::Redundant => format!("{name} has a spare copy.\nThat is redundancy."),
             Self::UpToDate => format!("All copies of {name} match."),
             Self::SurvivesUnacknowledged(servers) => {
-                format!("{name} survives on {}, but the client was never told.", server_names(servers))
+                format!("{name} survives on {}.\nThe client never got an ack.", server_names(servers))
             }
             Self::InBackup => format!("The backup still has {name}."),
+            Self::Corrupt(count) => format!("{name} is corrupt on {}.", counted(*count as u64, "server")),
+            Self::Differs(SiteDifference { sites, has_same_updates: true, .. }) => {
+                format!("{} have diverged on {name}.", listed(sites))
+            }
+            Self::Differs(SiteDifference { sites, .. }) => format!("{} disagree about {name}.", listed(sites)),
             Self::HadLastCopy(server) => format!("{server} had the only copy of {name}: a single point of failure."),
             Self::SavedByCopy => format!("The second copy saved {name}."),
             Self::Exposed => format!("Until the new copy is on disk, one failure can still lose {name}."),
             Self::Copying { from, to } => format!("{from} is copying {name} to {}.", server_names(to)),
-            Self::WrittenTwice { primary, phase } => phase.sentence(name, *primary),
+            Self::WrittenTwice { primary, phase } => phase.words(name, *primary),
         }
     }
 }
 
 impl WritePhase {
-    fn sentence(self, name: &str, primary: ServerId) -> String {
+    fn words(self, name: &str, primary: ServerId) -> String {
         match self {
             Self::Requested => format!("Both writes of {name} go to {primary}."),
-            Self::Replicating => {
-                format!("{primary} updates its replicas. That is replication.")
-            }
+            Self::Replicating => format!("{primary} updates its replicas.\nThat is replication."),
             Self::AwaitingAcks => "The next update waits for each replica's ack.".to_owned(),
-            Self::Answered => {
-                format!("The acks have arrived, so {primary} sends the next update.")
-            }
+            Self::Answered => format!("The acks have arrived, so {primary} sends the next update."),
         }
     }
 }
 
 impl Fate {
-    fn sentence(self, files: &[String]) -> String {
-        let names = file_names(files);
-        let verb = if files.len() == 1 { "is" } else { "are" };
+    fn words(self, names: &str, count: usize) -> String {
+        let verb = if count == 1 { "is" } else { "are" };
         match self {
             Self::Lost => format!("{names} {verb} lost."),
-            Self::WriteLost => format!("An acknowledged write of {names} was lost."),
+            Self::WriteLost if count == 1 => format!("An acknowledged write of {names} was lost."),
+            Self::WriteLost => format!("Acknowledged writes of {names} were lost."),
             Self::Unavailable => format!("{names} {verb} unavailable."),
         }
     }
 }
 
 impl RequestFact {
-    fn sentence(&self, name: &str, kind: OperationKind) -> String {
+    fn words(&self, name: &str, kind: OperationKind) -> String {
         let (noun, verb) = match kind {
             OperationKind::Write => ("write", "writes"),
             OperationKind::Delete => ("deletion", "deletes"),
@@ -356,23 +412,27 @@ impl RequestFact {
         match self {
             Self::Pending => format!("The client {verb} {name}."),
             Self::NoServerAnswers => format!("No server of {name} can answer."),
-            Self::Returned(Some(content)) => match short_text(content) {
-                Some(text) => format!("The client read “{text}” from {name}."),
-                None => format!("The client read {name}."),
-            },
-            Self::Returned(None) => format!("The client found no file named {name}."),
-            Self::Deleted { has_backup: true } => {
-                format!("{name} is deleted.")
+            Self::Returned(Some(content)) => {
+                let short = format!("The client read {name}.");
+                match short_text(content) {
+                    Some(text) => full_or(format!("The client read “{text}” from {name}."), short),
+                    None => short,
+                }
             }
+            Self::Returned(None) => format!("The client found no file named {name}."),
+            Self::Stale => format!("The read of {name} was stale.\nIt missed an acknowledged write."),
+            Self::Corrupt => format!("The read of {name} returned corrupt data."),
+            Self::Siblings(count) => format!("The client read {count} siblings of {name}.\nIt has to merge them."),
+            Self::Deleted { has_backup: true } => format!("{name} is deleted."),
             Self::Deleted { has_backup: false } => {
-                format!("{name} is deleted. A deletion is replicated too, so only a backup protects against it.")
+                format!("{name} is deleted.\nA deletion is replicated too, so only a backup protects against it.")
             }
             Self::Acknowledged => "The write is acknowledged.".to_owned(),
             Self::Took(span) => format!("That took {} ms.", span.as_micros() / 1_000),
             Self::Refused(Refusal::TooFewInSync) => {
-                format!("The {noun} of {name} was refused, because too few servers are in sync.")
+                format!("The {noun} of {name} was refused.\nToo few servers are in sync.")
             }
-            Self::Refused(Refusal::Restoring) => format!("The {noun} of {name} was refused during the restore."),
+            Self::Refused(Refusal::Restoring) => format!("The {noun} of {name} was refused.\nA restore was running."),
             Self::Refused(_) => format!("The {noun} of {name} failed."),
             Self::TimedOut => format!("The {noun} of {name} timed out."),
         }
@@ -380,26 +440,32 @@ impl RequestFact {
 }
 
 impl ClusterFact {
-    fn sentence(&self) -> String {
+    fn words(&self) -> String {
         match self {
             Self::Holds { servers, files } => format!("{servers} servers hold {files} files."),
-            Self::Split => "The network is split.".to_owned(),
+            Self::LinksCut(1) => "One link is cut.".to_owned(),
+            Self::LinksCut(count) => format!("{count} links are cut."),
             Self::Healed => "The network is restored.".to_owned(),
-            Self::Electing => "A new primary is being chosen.".to_owned(),
+            Self::Electing(role) => format!("A new {role} is being chosen."),
             Self::TookOver { servers, .. } if servers.len() > 1 => {
-                format!("{} took over as primaries of different files.", listed(servers))
+                format!("{} took over different files.", server_names(servers))
             }
-            Self::TookOver { servers, files: None } => format!("{} took over as primary.", listed(servers)),
-            Self::TookOver { servers, files: Some(files) } => {
-                format!("{} took over as primary of {}.", listed(servers), file_names(files))
+            Self::TookOver { role, servers, files: None } => format!("{} took over as {role}.", listed(servers)),
+            Self::TookOver { role, servers, files: Some(files) } => {
+                format!("{} took over as {role} of {}.", listed(servers), file_names(files))
             }
             Self::IsFailover => "That is a failover.".to_owned(),
             Self::TryingPairs => "What if two die at once?".to_owned(),
-            Self::WouldLose(Trial { killed, lost, .. }) => {
-                format!("Killing {} would lose {}.", listed(killed), file_names(lost))
+            Self::WouldLose(Trial { killed, lost, restorable, .. }) => {
+                let for_good: Vec<String> = lost.iter().filter(|file| !restorable.contains(file)).cloned().collect();
+                if for_good.is_empty() {
+                    let short = format!("{} would need a restore.", file_names(lost));
+                    full_or(format!("Without {}, {short}", listed(killed)), short)
+                } else {
+                    format!("Killing {} would lose {}.", listed(killed), file_names(&for_good))
+                }
             }
             Self::SurvivesAnyPair => "Every file survives any two kills.".to_owned(),
-            Self::SeveralPrimaries => "Each file has its own primary.".to_owned(),
             Self::CopyingSeveral => "Several files are being copied.".to_owned(),
             Self::SafeFiles { safe: 0, total } => format!("None of the {total} files is safe from one more failure."),
             Self::SafeFiles { safe, total } => format!("{safe} of {total} files would survive one more failure."),
@@ -407,7 +473,7 @@ impl ClusterFact {
             Self::WriteUnanswered => "A write got no ack.".to_owned(),
             Self::BackedUp => "Later changes won't reach this backup.".to_owned(),
             Self::BackedUpExcept(files) => {
-                format!("The backup could not read {}, and copied only the rest.", file_names(files))
+                format!("The backup could not read {}.\nIt copied only the rest.", file_names(files))
             }
             Self::Restoring => "The backup is being restored.".to_owned(),
             Self::Restored(Some(file)) => format!("{} is back from the backup.", short_name(file)),
@@ -415,7 +481,7 @@ impl ClusterFact {
             Self::RestoreFailed => "The restore failed, because a file could not be written.".to_owned(),
             Self::WaitsForAcks(true) => "Writes wait for the replicas' acks again.".to_owned(),
             Self::WaitsForAcks(false) => {
-                "Writes no longer wait for acks. They are quicker, but a kill can lose one.".to_owned()
+                "Writes no longer wait for acks.\nThey are quicker, but a kill can lose one.".to_owned()
             }
         }
     }

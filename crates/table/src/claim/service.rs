@@ -2,14 +2,15 @@
 
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, EventKind, ServiceOption};
 use replicarium_session::Session;
 use replicarium_stage::words::short_name;
 
-use crate::grid::service::{InstanceState, Service, noun, title};
+use super::{full_or, server_names};
+use crate::grid::service::{InstanceState, Service, title};
 use crate::origin::given;
 use crate::verdicts::{Outage, Verdict};
+use crate::website::WEBSITE;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ServiceFact {
@@ -50,7 +51,7 @@ impl ServiceFact {
             Some(Outage::CutOff(servers)) => Self::CutOff(servers.clone()),
             None if verdict.is_overloaded() => Self::Overloaded { active, has_standby: !standbys.is_empty() },
             None => match given(session).next_back() {
-                Some(Command::SetService { options, .. }) => match options[..] {
+                Some(Command::SetService { service: name, options }) if *name == service.name => match options[..] {
                     [ServiceOption::ReadFrom(_)] => Self::Reads(service.read_from),
                     [ServiceOption::Mode(_)] if active.len() > 1 => Self::Shared(active),
                     _ => Self::Runs { active, standbys },
@@ -83,31 +84,49 @@ impl ServiceFact {
         matches!(self, Self::Down | Self::LacksFile(_) | Self::CutOff(_) | Self::Overloaded { .. })
     }
 
-    pub(super) fn sentence(&self, name: &str) -> String {
+    /// Whether no visitor gets a page, if only for a moment.
+    pub(super) fn is_outage(&self) -> bool {
+        matches!(self, Self::Down | Self::LacksFile(_) | Self::CutOff(_) | Self::AwaitsFailover { .. } | Self::Starting)
+    }
+
+    pub(super) fn words(&self, name: &str) -> String {
         let subject = title(name);
         match self {
             Self::Starting => format!("{subject} is starting."),
             Self::Down => format!("{subject} is down."),
             Self::AwaitsFailover { has_visitors: true } => "Visitors wait until the silence is noticed.".to_owned(),
             Self::AwaitsFailover { .. } => "The standby takes over once the silence is noticed.".to_owned(),
-            Self::LacksFile(file) => format!("{subject} is down, because it can't read {}.", short_name(file)),
-            Self::CutOff(servers) => {
-                format!("{subject} is down for its visitors, who can't reach {}.", listed(servers))
+            Self::LacksFile(file) => full_or(
+                format!("{subject} is down, because it can't read {}.", short_name(file)),
+                format!("{subject} is down.\nIt can't read its file."),
+            ),
+            Self::CutOff(servers) => full_or(
+                format!("{subject} is down for its visitors, who can't reach {}.", server_names(servers)),
+                format!("{subject} is down for its visitors.\nThey can't reach it."),
+            ),
+            Self::Overloaded { .. } if name != WEBSITE => format!("{subject} is overloaded."),
+            Self::Overloaded { active, has_standby: true } if active.len() == 1 => {
+                format!("Visitors queue at {}, while the standby does nothing.", active[0])
             }
-            Self::Overloaded { active, has_standby: true } => {
-                format!("Visitors queue at {}, while the standby does nothing.", listed(active))
+            Self::Overloaded { active, .. } => format!("More visitors come than {} can serve.", server_names(active)),
+            Self::TookOver(server) => format!("The standby on {server} took over.\nThat is a failover."),
+            Self::Replaced(server) => full_or(
+                format!("{subject} was down until a new instance started on {server}."),
+                format!("{subject} was down.\nA new instance runs on {server}."),
+            ),
+            Self::Shared(servers) => {
+                format!("{} share the visitors.\nThat is redundancy for speed.", server_names(servers))
             }
-            Self::Overloaded { active, .. } => format!("More visitors come than {} can serve.", listed(active)),
-            Self::TookOver(server) => format!("The standby on {server} took over. That is a failover."),
-            Self::Replaced(server) => format!("{subject} was down until a new instance started on {server}."),
-            Self::Shared(servers) => format!("{} share the visitors. That is redundancy for speed.", listed(servers)),
-            Self::Reads(ReadTarget::Primary) => format!("Each instance of {} reads from the primary.", noun(name)),
-            Self::Reads(ReadTarget::Nearest) => format!("Each instance of {} reads the nearest copy.", noun(name)),
-            Self::Reads(ReadTarget::Any) => format!("Each instance of {} reads any copy.", noun(name)),
-            Self::Runs { active, standbys } if standbys.is_empty() => format!("{subject} runs on {}.", listed(active)),
+            Self::Reads(ReadTarget::Primary) => "Each instance reads from the primary.".to_owned(),
+            Self::Reads(ReadTarget::Nearest) => "Each instance reads the nearest copy.".to_owned(),
+            Self::Reads(ReadTarget::Any) => "Each instance reads any copy.".to_owned(),
             Self::Runs { active, standbys } => {
-                let stand = if standbys.len() == 1 { "stands" } else { "stand" };
-                format!("{subject} runs on {}, and {} {stand} by.", listed(active), listed(standbys))
+                let runs = format!("{subject} runs on {}", server_names(active));
+                match standbys.len() {
+                    0 => format!("{runs}."),
+                    1 => full_or(format!("{runs}, and {} stands by.", standbys[0]), format!("{runs}.")),
+                    _ => full_or(format!("{runs}, and {} stand by.", server_names(standbys)), format!("{runs}.")),
+                }
             }
         }
     }

@@ -1,7 +1,8 @@
-//! The caption of free play: what the visitor's last action did, and what the cluster is doing about it.
+//! The claims about any run: what the last action did, and what the cluster is doing about it.
 
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::Acks;
-use replicarium_engine::sim::{NodeId, ServerId, Time};
+use replicarium_engine::sim::{Content, FileId, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::{
     BackupAction, Command, EventKind, MessageKind, OperationKind, OperationView, OutcomeView, View,
 };
@@ -10,20 +11,26 @@ use replicarium_session::Session;
 use super::service::ServiceFact;
 use super::{ClusterFact, Fate, FileFact, RequestFact, ServerFact, TableClaim, WritePhase};
 use crate::grid::Grid;
-use crate::grid::column::Column;
+use crate::grid::column::{Column, ServerState};
 use crate::grid::row::{FileRow, Status};
 use crate::grid::write_rules::{is_toggle, waits_for_acks};
-use crate::origin::given;
+use crate::is_free_play;
+use crate::origin::{given, has_workload};
+use crate::time::AFTER_ACTION;
 use crate::verdicts::Verdicts;
 
 pub fn claims(session: &Session, view: &View, grid: &Grid, verdicts: &Verdicts) -> Vec<TableClaim> {
-    let mut writer = Writer { session, view, grid, claims: Vec::new() };
+    let mut writer = Writer { session, view, grid, claims: Vec::new(), follows_action: true };
     match given(session).next_back() {
-        Some(command) => writer.action(command),
-        None if grid.services.is_empty() => writer.opening(),
-        None => {}
+        Some(command) if !writer.has_later_fault() => writer.action(&command.plain()),
+        None if writer.is_opening() => writer.two_writes("notes.txt"),
+        _ => writer.status(),
     }
     writer.services(verdicts);
+    // A service has no verdict until its code has arrived.
+    if writer.claims.is_empty() {
+        writer.summary();
+    }
     writer.claims
 }
 
@@ -40,7 +47,10 @@ pub fn receivers(row: &FileRow, grid: &Grid) -> Vec<ServerId> {
 pub fn is_writing_twice(session: &Session, view: &View) -> bool {
     let [.., first, second] = &session.commands()[..session.given()] else { return false };
     first.at == second.at
-        && matches!([&first.command, &second.command], [Command::Write { .. }, Command::Write { .. }])
+        && matches!(
+            [&first.command, &second.command],
+            [Command::Write { file, .. }, Command::Write { file: other, .. }] if file == other
+        )
         && view.operations.iter().rev().take(2).any(|operation| operation.ended.is_none())
 }
 
@@ -49,7 +59,7 @@ pub fn promoted_for_file(kind: &EventKind, session: &Session) -> Option<ServerId
     let EventKind::Promoted { server, group, .. } = *kind else { return None };
     let world = session.world();
     let mut services = world.service_names().filter_map(|name| world.describe_service(name));
-    services.all(|service| world.group_of(service.id) != Some(group)).then_some(server)
+    if services.any(|service| world.group_of(service.id) == Some(group)) { None } else { Some(server) }
 }
 
 fn running_places<'a>(row: &'a FileRow, grid: &'a Grid) -> impl Iterator<Item = ServerId> + 'a {
@@ -66,6 +76,8 @@ struct Writer<'a> {
     view: &'a View,
     grid: &'a Grid,
     claims: Vec<TableClaim>,
+    /// Whether it describes an action step by step. A failover is then a step, and not an outage.
+    follows_action: bool,
 }
 
 impl<'a> Writer<'a> {
@@ -91,7 +103,11 @@ impl<'a> Writer<'a> {
     fn services(&mut self, verdicts: &Verdicts) {
         for (index, service) in self.grid.services.iter().enumerate() {
             let Some(verdict) = verdicts.get(&service.name) else { continue };
-            let fact = ServiceFact::of(service, verdict, self.session);
+            let fact = match ServiceFact::of(service, verdict, self.session) {
+                // The write may reach the file's servers before the verdict is tried again.
+                ServiceFact::LacksFile(file) if self.is_being_written(&file) => ServiceFact::Down,
+                fact => fact,
+            };
             let is_idle = matches!(fact, ServiceFact::Runs { .. }) && (index > 0 || self.claims.len() > 1);
             if !is_idle {
                 self.claims.push(TableClaim::OfService(service.name.clone(), fact));
@@ -99,23 +115,45 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn opening(&mut self) {
+    fn is_being_written(&self, file: &str) -> bool {
+        let mut pending = self.view.operations.iter().filter(|one| one.ended.is_none());
+        pending.any(|one| one.kind == OperationKind::Write && *one.name == *file)
+    }
+
+    /// Whether the front page's scenario is still at its two writes.
+    fn is_opening(&self) -> bool {
         let is_pending = self.view.operations.iter().any(|operation| operation.ended.is_none());
-        let is_planned = self
-            .session
-            .scenario()
-            .plan
-            .iter()
-            .any(|timed| self.session.start() + timed.at.since(Time::ZERO) >= self.view.now);
-        if is_pending || is_planned { self.two_writes("notes.txt") } else { self.summary() }
+        let mut plan = self.session.scenario().plan.iter();
+        let is_planned = plan.any(|timed| self.session.start() + timed.at.since(Time::ZERO) >= self.view.now);
+        let is_alone = self.grid.services.is_empty() && !has_workload(self.session);
+        is_free_play(self.session.scenario()) && is_alone && (is_pending || is_planned)
+    }
+
+    /// Whether a scenario's plan has struck since the last action, which is then old news.
+    fn has_later_fault(&self) -> bool {
+        let since = self.action_time();
+        let mut later = self.session.events().incidents().iter().rev().take_while(|event| event.at > since);
+        later.any(|event| {
+            matches!(
+                event.kind,
+                EventKind::ServerKilled { .. }
+                    | EventKind::ServerCrashed { .. }
+                    | EventKind::ServerPaused { .. }
+                    | EventKind::DiskWiped { .. }
+                    | EventKind::ZoneFailed { .. }
+                    | EventKind::LinkCut { .. }
+                    | EventKind::LinkCutOneWay { .. }
+                    | EventKind::Partitioned { .. }
+            )
+        })
     }
 
     /// The second write waits for the acks of the first.
     fn two_writes(&mut self, file: &str) {
-        let waits_for_all = self.view.contracts.iter().all(|contract| contract.promises.acks.by == Acks::All);
-        let Some(primary) = self.grid.row(file).and_then(|row| row.primary).filter(|_| waits_for_all) else {
-            return self.summary();
-        };
+        let waits_for_all = self.grid.write_rules.is_some()
+            && self.view.contracts.iter().all(|contract| contract.promises.acks.by == Acks::All);
+        let primary = self.grid.row(file).and_then(|row| row.primary);
+        let (Some(primary), true) = (primary, waits_for_all) else { return self.summary() };
         let mut events = self.session.events().within(self.action_time(), self.view.now).iter();
         let phase = if events.any(|event| matches!(event.kind, EventKind::UpdateAnswered { .. })) {
             WritePhase::Answered
@@ -131,11 +169,10 @@ impl<'a> Writer<'a> {
 
     fn action(&mut self, command: &Command) {
         match command {
-            Command::Kill { server } => self.fault(*server, ServerFact::Killed),
-            Command::Crash { server } => self.fault(*server, ServerFact::Crashed),
+            Command::Kill { server } | Command::Crash { server } | Command::Pause { server } => self.fault(*server),
             Command::Partition { side, .. } => match side[..] {
-                [NodeId::Server(server)] => self.fault(server, ServerFact::CutOff),
-                _ => self.change(TableClaim::Cluster(ClusterFact::Split)),
+                [NodeId::Server(server)] => self.fault(server),
+                _ => self.status(),
             },
             Command::Write { file, .. } if is_writing_twice(self.session, self.view) => self.two_writes(file),
             Command::Backup { action: BackupAction::Snapshot, .. }
@@ -149,15 +186,17 @@ impl<'a> Writer<'a> {
                 });
             }
             Command::Restore { .. } | Command::RestoreFile { .. } => self.restore(),
-            Command::Write { .. } | Command::Read { .. } | Command::Delete { .. } => {
-                match self.view.operations.iter().rfind(|operation| operation.started == self.action_time()) {
+            Command::Write { file, .. } | Command::Read { file, .. } | Command::Delete { file } => {
+                let is_own = |one: &&OperationView| one.started == self.action_time() && *one.name == **file;
+                match self.view.operations.iter().rfind(is_own) {
                     Some(operation) => self.request(operation),
-                    None => self.summary(),
+                    None => self.status(),
                 }
             }
             Command::SetCopies { file, .. } => match self.grid.row(file) {
                 Some(row) if receivers(row, self.grid).is_empty() => self.location(row),
-                _ => drop(self.copying()),
+                _ if self.copying() => {}
+                _ => self.summary(),
             },
             Command::AddServer { .. } => {
                 let newest = self.grid.columns.last().map_or(ServerId(1), |column| column.id);
@@ -168,14 +207,16 @@ impl<'a> Writer<'a> {
             }
             Command::RemoveServer { server } => self.change(TableClaim::Server(*server, ServerFact::Removed)),
             Command::Restart { server } => {
-                let is_empty =
-                    self.has_happened(|kind| matches!(kind, EventKind::ServerRestarted { with_empty_disk: true, .. }));
+                let is_empty = self.has_happened(
+                    |kind| matches!(kind, EventKind::ServerRestarted { server: own, with_empty_disk: true } if own == server),
+                );
                 self.change(TableClaim::Server(*server, ServerFact::Restarted { is_empty }));
             }
             Command::HealAll => self.change(TableClaim::Cluster(ClusterFact::Healed)),
             Command::Promote { server } | Command::TakeOver { server, .. } => {
                 let led = self.files(|row| row.exists() && row.primary == Some(*server));
-                let fact = if led.is_empty() { ServerFact::AskedToLead } else { ServerFact::Leads(names(&led)) };
+                let role = self.grid.roles.leader;
+                let fact = if led.is_empty() { ServerFact::AskedToLead } else { ServerFact::Leads(role, names(&led)) };
                 self.change(TableClaim::Server(*server, fact));
             }
             Command::SetPolicy { .. } if is_toggle(command) => {
@@ -189,7 +230,7 @@ impl<'a> Writer<'a> {
             {
                 self.losses();
             }
-            _ => self.summary(),
+            _ => self.status(),
         }
     }
 
@@ -222,18 +263,44 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn fault(&mut self, server: ServerId, fact: ServerFact) {
-        // A leaving server can leave after its fault.
-        let fact =
-            if fact == ServerFact::Killed || self.grid.column(server).is_some() { fact } else { ServerFact::Removed };
-        self.claims.push(TableClaim::Server(server, fact));
+    /// What is broken, and what is left.
+    fn status(&mut self) {
+        self.follows_action = false;
+        let with_state = |state| -> Vec<ServerId> {
+            self.grid.columns.iter().filter(|column| column.state == state).map(|column| column.id).collect()
+        };
+        for state in [ServerState::Killed, ServerState::Crashed, ServerState::Paused, ServerState::CutOff] {
+            let servers = with_state(state);
+            if !servers.is_empty() {
+                self.claims.push(TableClaim::Servers(servers, state));
+            }
+        }
+        let cuts = self.view.links.iter().chain(&self.view.client_cuts).filter(|link| link.cut).count();
+        if cuts > 0 && with_state(ServerState::CutOff).is_empty() {
+            self.say(ClusterFact::LinksCut(cuts));
+        }
+        if self.grid.services.is_empty() {
+            self.summary();
+        } else {
+            self.losses();
+        }
+    }
+
+    fn fault(&mut self, server: ServerId) {
+        self.claims.push(match self.grid.column(server) {
+            Some(column) if column.is_running() => return self.status(),
+            Some(column) => TableClaim::Servers(vec![server], column.state),
+            // A leaving server can leave after its fault.
+            None => TableClaim::Server(server, ServerFact::Removed),
+        });
         let unacknowledged = self.files(|row| row.status == Status::NotAcknowledged && !row.holders.is_empty());
         if let Some(row) = unacknowledged.last() {
             self.say_of(row, FileFact::SurvivesUnacknowledged(row.holders.clone()));
         }
-        self.losses();
+        let earlier = self.losses();
         // A new loss matters more than a failover. The rows say which files survive.
-        let took_last_copy = self.grid.files().any(|row| row.holders.is_empty() && row.placed.contains(&server));
+        let is_hit = |row: &FileRow| row.holders.is_empty() && row.placed.contains(&server);
+        let took_last_copy = self.grid.files().any(|row| is_hit(row) && !earlier.contains(&row.file));
         if !took_last_copy && !self.failover(server) {
             self.copying();
         }
@@ -251,17 +318,22 @@ impl<'a> Writer<'a> {
 
     /// Describes the failover that follows a server's fault. Returns whether there is one.
     fn failover(&mut self, failed: ServerId) -> bool {
+        let role = self.grid.roles.leader;
         if self.grid.files().any(|row| row.is_failing_over) {
             if self.grid.failovers.iter().any(|failover| failover.old == failed && failover.successor().is_none()) {
-                self.claims.push(TableClaim::Server(failed, ServerFact::Silent));
+                self.claims.push(TableClaim::Server(failed, ServerFact::Silent(role)));
             } else {
-                self.say(ClusterFact::Electing);
+                self.say(ClusterFact::Electing(role));
             }
             return true;
         }
+        let has_elections = self.session.description().has_elections();
         let has_taken_over = |column: &&Column| {
-            self.grid.leads_a_file(column.id)
-                && self.has_happened(|kind| promoted_for_file(kind, self.session) == Some(column.id))
+            let is_takeover = |kind: &EventKind| match kind {
+                EventKind::BecamePrimary { server, .. } => has_elections && *server == column.id,
+                _ => promoted_for_file(kind, self.session) == Some(column.id),
+            };
+            self.grid.leads_a_file(column.id) && self.has_happened(is_takeover)
         };
         let successors: Vec<ServerId> =
             self.grid.columns.iter().filter(has_taken_over).map(|column| column.id).collect();
@@ -269,16 +341,55 @@ impl<'a> Writer<'a> {
             return false;
         }
         let led = self.files(|row| row.exists() && row.primary.is_some_and(|primary| successors.contains(&primary)));
-        let files = (led.len() < self.files(FileRow::exists).len()).then(|| names(&led));
-        self.say(ClusterFact::TookOver { servers: successors, files });
+        let files = if led.len() < self.files(FileRow::exists).len() { Some(names(&led)) } else { None };
+        self.say(ClusterFact::TookOver { role, servers: successors, files });
         true
     }
 
-    fn losses(&mut self) {
-        let unavailable = self.files(|row| row.status == Status::Unavailable && row.holders.is_empty());
-        self.say_of_all(&self.files(|row| row.status == Status::Lost), Fate::Lost);
-        self.say_of_all(&self.files(|row| row.status == Status::WriteLost), Fate::WriteLost);
+    /// Describes the damage to the files. Returns those that were lost before the last action, which is not to blame.
+    fn losses(&mut self) -> Vec<FileId> {
+        let earlier = self.earlier_losses();
+        self.name_losses(&earlier);
+        // A server that has just come back may end an outage before anyone could read of it.
+        let has_settled = self.view.now >= self.action_time() + AFTER_ACTION;
+        let is_stuck = |row: &FileRow| {
+            let needs_help = || self.session.advice(row.file).is_some_and(|advice| advice.blocker.stops_requests());
+            !self.follows_action || !row.protocol.has_leader() || (has_settled && needs_help())
+        };
+        let unavailable =
+            self.files(|row| row.status == Status::Unavailable && (row.holders.is_empty() || is_stuck(row)));
         self.say_of_all(&unavailable, Fate::Unavailable);
+        if let Some(row) = self.files(|row| row.corrupt_copies() > 0).first() {
+            self.say_of(row, FileFact::Corrupt(row.corrupt_copies()));
+        }
+        if let Some((row, sites)) =
+            self.grid.files().find_map(|row| Some((row, self.session.site_difference(row.file)?)))
+        {
+            self.say_of(row, FileFact::Differs(sites));
+        }
+        earlier
+    }
+
+    fn name_losses(&mut self, except: &[FileId]) {
+        for (status, fate) in [(Status::Lost, Fate::Lost), (Status::WriteLost, Fate::WriteLost)] {
+            self.say_of_all(&self.files(|row| row.status == status && !except.contains(&row.file)), fate);
+        }
+    }
+
+    fn earlier_losses(&self) -> Vec<FileId> {
+        let lost = self.files(|row| matches!(row.status, Status::Lost | Status::WriteLost));
+        if lost.is_empty() || self.action_time() == self.session.start() {
+            return Vec::new();
+        }
+        let mut before = self.session.clone();
+        before.seek(self.action_time() - Span::from_micros(1));
+        let damage = |session: &Session, file: FileId| {
+            let copies = session.world().ledger_row(file).copies;
+            (session.lost_writes(file), copies.iter().all(|(_, health)| *health == CopyHealth::Missing))
+        };
+        let existed = |file: &FileId| before.world().files().any(|earlier| earlier == *file);
+        let files = lost.iter().map(|row| row.file).filter(existed);
+        files.filter(|file| damage(&before, *file) == damage(self.session, *file)).collect()
     }
 
     /// Describes the copies that are being made. Returns whether there are any.
@@ -296,7 +407,9 @@ impl<'a> Writer<'a> {
     }
 
     fn summary(&mut self) {
-        let stored = self.files(|row| row.status != Status::WriteLost && !row.holders.is_empty());
+        self.losses();
+        let is_damaged = |row: &FileRow| matches!(row.status, Status::Lost | Status::WriteLost | Status::Unavailable);
+        let stored = self.files(|row| !is_damaged(row) && !row.holders.is_empty());
         if stored.len() <= 2 {
             for row in stored {
                 self.location(row);
@@ -305,9 +418,9 @@ impl<'a> Writer<'a> {
             let safe = stored.iter().filter(|row| row.status == Status::Safe).count();
             self.say(ClusterFact::SafeFiles { safe, total: self.grid.files().count() });
         }
-        self.losses();
-        if self.grid.has_several_primaries() {
-            self.say(ClusterFact::SeveralPrimaries);
+        if self.claims.is_empty() {
+            self.name_losses(&[]);
+            self.say_of_all(&self.files(|row| row.status == Status::Unavailable), Fate::Unavailable);
         }
         if self.claims.is_empty() {
             self.say(ClusterFact::NoFiles);
@@ -316,13 +429,22 @@ impl<'a> Writer<'a> {
 
     fn location(&mut self, row: &FileRow) {
         match row.holders[..] {
+            [_, ..] if row.protocol.splits_files() => self.say_of(row, FileFact::ShardsOn(row.holders.clone())),
             [only] if row.contents().count() == 1 => self.say_of(row, FileFact::OnlyOn(only)),
             _ => self.say_of(row, FileFact::StoredOn(row.holders.clone())),
         }
     }
 
     fn request(&mut self, operation: &OperationView) {
-        let Some(row) = self.grid.row(&operation.name) else { return self.summary() };
+        let Some(row) = self.grid.row(&operation.name) else {
+            if matches!(operation.outcome, OutcomeView::Ok { content: None, .. })
+                && operation.kind == OperationKind::Read
+            {
+                let fact = RequestFact::Returned(None);
+                return self.claims.push(TableClaim::Request(operation.name.to_string(), operation.kind, fact));
+            }
+            return self.summary();
+        };
         let kind = operation.kind;
         let running = running_places(row, self.grid).count();
         let mut say = |fact| self.claims.push(TableClaim::Request(row.name.clone(), kind, fact));
@@ -334,7 +456,15 @@ impl<'a> Writer<'a> {
                 }
             }
             OutcomeView::Ok { content, .. } if kind == OperationKind::Read => {
-                say(RequestFact::Returned(content.clone()));
+                say(if content.as_ref().is_some_and(Content::is_corrupt) {
+                    RequestFact::Corrupt
+                } else if self.session.missed_by(operation.id).is_some() {
+                    RequestFact::Stale
+                } else if operation.siblings.len() > 1 {
+                    RequestFact::Siblings(operation.siblings.len())
+                } else {
+                    RequestFact::Returned(content.clone())
+                });
             }
             OutcomeView::Ok { .. } if kind == OperationKind::Delete => {
                 say(RequestFact::Deleted { has_backup: row.backup.is_some() });
@@ -345,7 +475,11 @@ impl<'a> Writer<'a> {
                 if is_timed && let Some(ended) = operation.ended {
                     say(RequestFact::Took(ended.since(operation.started)));
                 }
-                self.location(row);
+                if matches!(row.status, Status::Lost | Status::WriteLost) && row.holders.is_empty() {
+                    self.losses();
+                } else {
+                    self.location(row);
+                }
             }
             OutcomeView::Refused(refusal) => say(RequestFact::Refused(*refusal)),
             OutcomeView::Unknown => say(RequestFact::TimedOut),

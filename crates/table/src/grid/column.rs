@@ -1,7 +1,7 @@
 //! One server in the table.
 
-use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
-use replicarium_engine::world::{EventKind, ServerStatus, ServerView, View};
+use replicarium_engine::sim::{ServerId, ZoneId};
+use replicarium_engine::world::{EventKind, ServerStatus, ServerView};
 use replicarium_session::Session;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,9 +39,8 @@ pub struct Column {
 }
 
 impl Column {
-    pub fn of(server: &ServerView, session: &Session, view: &View) -> Self {
+    pub(super) fn of(server: &ServerView, session: &Session) -> Self {
         let state = match server.status {
-            ServerStatus::Up if is_cut_off(server.id, view) => ServerState::CutOff,
             ServerStatus::Up => ServerState::Running,
             ServerStatus::Paused => ServerState::Paused,
             ServerStatus::Crashed => ServerState::Crashed,
@@ -64,12 +63,6 @@ impl Column {
     pub fn is_running(&self) -> bool {
         self.state == ServerState::Running
     }
-}
-
-fn is_cut_off(server: ServerId, view: &View) -> bool {
-    view.links
-        .iter()
-        .any(|link| link.cut && link.first == server.into() && matches!(link.second, NodeId::Coordinator(_)))
 }
 
 fn is_replaced(server: ServerId, session: &Session) -> bool {

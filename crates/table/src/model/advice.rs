@@ -1,4 +1,4 @@
-//! The front page's advice, for a run in the lab.
+//! The advice for a run without a guide.
 
 use replicarium_engine::world::{Command, View};
 use replicarium_session::Session;
@@ -9,7 +9,7 @@ use crate::claim::{ClusterFact, TableClaim};
 use crate::grid::Grid;
 use crate::grid::row::{CellState, FileRow, Status};
 use crate::monitor::Monitor;
-use crate::origin::given;
+use crate::origin::{given, has_workload};
 use crate::time::AFTER_ACTION;
 
 /// What advice depends on, apart from the run.
@@ -21,15 +21,8 @@ pub struct UndoState {
     pub rescue: Option<Rescue>,
 }
 
-pub(super) fn of(
-    session: &Session,
-    view: &View,
-    grid: &Grid,
-    monitor: Option<&Monitor>,
-    undo: &UndoState,
-    is_as_on_front_page: bool,
-) -> Advice {
-    let loss = last_loss(session, grid).filter(|_| undo.undoes_kill);
+pub(super) fn of(session: &Session, view: &View, grid: &Grid, monitor: Option<&Monitor>, undo: &UndoState) -> Advice {
+    let loss = if undo.undoes_kill { last_loss(session, grid) } else { None };
     let situation = Situation {
         loss: loss.as_ref(),
         rescue: undo.rescue.as_ref(),
@@ -37,19 +30,25 @@ pub(super) fn of(
         ..Situation::of(session, view, grid, is_at_rest(session, view))
     };
     let advice = if situation.is_replay() {
-        Advice::with_step("This is a replay. An action now starts a new branch.", "Back to now", Step::BackToNow)
-    } else if is_as_on_front_page {
+        Advice::with_step("An action now starts a new branch.", "Back to now", Step::BackToNow)
+            .after("This is a replay.")
+    } else if has_adjustable_replicas(grid) && !has_workload(session) {
         situation.advice(|| situation.end_trouble())
     } else if session.world().is_restoring() {
         during_restore(&situation)
     } else {
         // An outage comes first, since a restore or a new copy would have to wait for its end.
         let is_available = grid.files().all(|row| row.status != Status::Unavailable);
-        let recovery = situation.recovery().filter(|_| is_available);
+        let recovery = if is_available { situation.recovery() } else { None };
         let for_service = || situation.end_trouble().filter(|advice| advice.offer.is_some());
         recovery.or_else(for_service).unwrap_or_else(|| next::beside_table(session, view, grid))
     };
     Advice { meant: None, ..advice }
+}
+
+/// Whether the advice can lead step by step, because each file has a primary and as many copies as the user wants.
+fn has_adjustable_replicas(grid: &Grid) -> bool {
+    grid.write_rules.is_some() && !grid.rows.is_empty() && grid.rows.iter().all(|row| row.wanted.is_some())
 }
 
 fn during_restore(now: &Situation<'_>) -> Advice {

@@ -12,10 +12,12 @@ pub(super) fn of(grid: &Grid, protocol: Description) -> Option<String> {
     }
     if protocol.has(Property::AnswersLocally) {
         let has_siblings = grid.files().flat_map(|row| &row.cells).any(|cell| cell.label.is_some());
-        return has_siblings
-            .then(|| "Siblings come from writes that overlapped. Neither saw the other, so both are kept.".to_owned());
+        let rule = "Siblings come from writes that overlapped. Neither saw the other, so both are kept.";
+        return if has_siblings { Some(rule.to_owned()) } else { None };
     }
-    if let Some(Quorums { read, write, .. }) = protocol.quorums().filter(|_| !protocol.has_leader()) {
+    if let Some(Quorums { read, write, .. }) = protocol.quorums()
+        && !protocol.has_leader()
+    {
         return Some(format!("A write needs W = {write} of a file's servers, and a read needs R = {read}."));
     }
     let has_own_groups = grid.files().filter(|row| row.wanted.is_some()).count() > 1;

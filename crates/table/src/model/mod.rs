@@ -1,13 +1,12 @@
-//! The front page's table and caption for any run, whatever its protocol.
+//! The table and its caption for any run, whatever its protocol.
 
 mod advice;
-mod details;
 mod highlight;
 mod legend;
 mod pace;
 
 use replicarium_engine::sim::{FileId, NodeId};
-use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, MessageView, OperationKind, View};
+use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
@@ -19,7 +18,7 @@ use crate::claim::writer::{claims, receivers};
 use crate::grid::row::FileRow;
 use crate::grid::{Grid, view_without_traffic};
 use crate::monitor::Monitor;
-use crate::origin::{given, has_workload};
+use crate::origin::given;
 use crate::result::ClientResult;
 use crate::transfer::Transfer;
 use crate::trial::ShownTrials;
@@ -142,7 +141,7 @@ impl Table {
 }
 
 /// One moment of a run, as a table with a caption.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overview {
     /// What is true now.
     pub caption: Caption,
@@ -150,33 +149,19 @@ pub struct Overview {
 }
 
 impl Overview {
-    /// `describe` makes the caption of a run that the front page could not have. It keeps the `earlier` verdicts if they still hold.
+    /// It keeps the `earlier` verdicts if they still hold.
     #[must_use]
-    pub fn build(
-        session: &Session,
-        earlier: &Verdicts,
-        undo: &UndoState,
-        describe: fn(&Session, &View, &Grid, &Verdicts) -> Caption,
-    ) -> Self {
+    pub fn build(session: &Session, earlier: &Verdicts, undo: &UndoState) -> Self {
         let view = view_without_traffic(session);
         let verdicts = earlier.updated(session, &view);
         let messages = drawn(&view.messages).cloned().collect();
-        let is_as_on_front_page = is_as_on_front_page(session);
-        let grid = if is_as_on_front_page { Grid::of(session, &view) } else { details::of(session, &view) };
-        let caption = if is_as_on_front_page {
-            claim::caption(&claims(session, &view, &grid, &verdicts))
-        } else {
-            describe(session, &view, &grid, &verdicts)
-        };
+        let grid = Grid::of(session, &view);
         let monitor = Monitor::of(session, &grid, &verdicts);
-        let advice = advice::of(session, &view, &grid, monitor.as_ref(), undo, is_as_on_front_page);
+        let mut advice = advice::of(session, &view, &grid, monitor.as_ref(), undo);
+        let caption = claim::fit(&claims(session, &view, &grid, &verdicts), &mut advice, &grid.names);
         let mut table = Table::new(session, &view, grid, advice, messages);
         table.monitor = monitor;
-        if table.monitor.is_some() {
-            // With each message of the traffic, the table is out of date.
-            table.messages = drawn(&session.messages()).cloned().collect();
-        }
-        table.legend = legend::of(&table.grid, session.description()).filter(|_| !is_as_on_front_page);
+        table.legend = legend::of(&table.grid, session.description());
         table.watched = followed_file(session, &table.grid).or(table.watched);
         Self { caption, table }
     }
@@ -187,7 +172,7 @@ impl Overview {
         self.table.monitor.as_ref().map(|monitor| &monitor.verdicts)
     }
 
-    /// Whether it is up to date with these messages in flight.
+    /// Whether it is up to date with these messages in flight, none of which belongs to a service's traffic.
     #[must_use]
     pub fn has_messages(&self, messages: &[MessageView]) -> bool {
         drawn(messages).eq(&self.table.messages)
@@ -215,35 +200,6 @@ fn drawn(messages: &[MessageView]) -> impl Iterator<Item = &MessageView> {
     messages.iter().filter(is_drawn).take(MESSAGES_LIMIT)
 }
 
-/// The front page's words cover only what a visitor can do there.
-fn is_as_on_front_page(session: &Session) -> bool {
-    let is_offered = |command: &Command| match command {
-        Command::Partition { side, direction: Direction::Both } => matches!(side[..], [NodeId::Server(_)]),
-        Command::Write { .. }
-        | Command::Read { .. }
-        | Command::Delete { .. }
-        | Command::SetCopies { .. }
-        | Command::Kill { .. }
-        | Command::Crash { .. }
-        | Command::Restart { .. }
-        | Command::Promote { .. }
-        | Command::TakeOver { .. }
-        | Command::AddServer { .. }
-        | Command::RemoveServer { .. }
-        | Command::Backup { action: BackupAction::Snapshot, .. }
-        | Command::Restore { .. }
-        | Command::RestoreFile { .. }
-        | Command::AddService { .. }
-        | Command::RemoveService { .. }
-        | Command::SetInstances { .. }
-        | Command::SetService { .. }
-        | Command::SetTraffic { .. }
-        | Command::HealAll => true,
-        _ => false,
-    };
-    origin::suits(session) && given(session).all(is_offered) && !has_workload(session)
-}
-
 /// Tells saved clusters apart without showing what any file holds, as in "3 servers with a.txt and b.txt".
 #[must_use]
 pub fn summary(session: &Session) -> String {
@@ -253,7 +209,9 @@ pub fn summary(session: &Session) -> String {
     // A write may not have reached a server yet.
     for operation in session.view().operations.iter().filter(|operation| operation.kind == OperationKind::Write) {
         let name = replicarium_stage::words::short_name(&operation.name);
-        names.extend((!names.contains(&name)).then_some(name));
+        if !names.contains(&name) {
+            names.push(name);
+        }
     }
     // The visitor's own files are the newest.
     names.reverse();

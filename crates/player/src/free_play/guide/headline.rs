@@ -5,6 +5,7 @@ use replicarium_session::Session;
 use replicarium_table::claim::service::ServiceFact;
 use replicarium_table::claim::{ClusterFact, FileFact, RequestFact, ServerFact, TableClaim};
 use replicarium_table::grid::Grid;
+use replicarium_table::grid::column::ServerState;
 use replicarium_table::grid::row::FileRow;
 use replicarium_table::origin::given;
 
@@ -21,14 +22,15 @@ pub(crate) fn headline(mut claims: Vec<TableClaim>, topic: Topic, session: &Sess
     let bad_news: Vec<TableClaim> = claims.extract_if(.., |claim| claim.is_bad_news()).collect();
     if !bad_news.is_empty() {
         // The picture shows a kill.
-        claims.retain(|claim| !matches!(claim, TableClaim::Server(_, ServerFact::Killed)));
+        claims.retain(|claim| !matches!(claim, TableClaim::Servers(_, ServerState::Killed)));
     }
     [named(claims.into_iter().min_by_key(rank), topic, session, grid), bad_news].concat()
 }
 
-/// Where the instances run is plain from the table, unless a kill has just left that open.
+/// Where the instances run is plain from the table, unless a kill has just left that open. Some claim always stays.
 fn of_website(mut claims: Vec<TableClaim>, topic: Topic, session: &Session) -> Vec<TableClaim> {
     let is_after_fault = given(session).next_back().is_some_and(Command::is_fault);
+    let first = claims.first().cloned();
     claims.retain(|claim| match claim {
         TableClaim::OfService(_, ServiceFact::Runs { .. }) => {
             is_after_fault && topic != Topic::Website(WebsiteStep::Consistency)
@@ -38,6 +40,9 @@ fn of_website(mut claims: Vec<TableClaim>, topic: Topic, session: &Session) -> V
         | TableClaim::Cluster(ClusterFact::WaitsForAcks(_)) => true,
         other => other.is_bad_news(),
     });
+    if claims.is_empty() {
+        claims.extend(first);
+    }
     claims
 }
 
@@ -77,9 +82,11 @@ fn is_up_to_date(row: &FileRow) -> bool {
 /// The first claim of the lowest rank is the headline.
 fn rank(claim: &TableClaim) -> u8 {
     match claim {
-        TableClaim::Server(_, ServerFact::Silent)
+        TableClaim::Server(_, ServerFact::Silent(_))
         | TableClaim::File(_, FileFact::Copying { .. })
-        | TableClaim::Cluster(ClusterFact::Electing | ClusterFact::TookOver { .. } | ClusterFact::CopyingSeveral) => 0,
+        | TableClaim::Cluster(ClusterFact::Electing(_) | ClusterFact::TookOver { .. } | ClusterFact::CopyingSeveral) => {
+            0
+        }
         TableClaim::File(_, FileFact::StoredOn(_)) => 2,
         TableClaim::Server(_, ServerFact::Joined) => 3,
         _ => 1,

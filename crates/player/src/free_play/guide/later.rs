@@ -1,6 +1,7 @@
 //! The steps after the first failover, and all that services need.
 
 use replicarium_engine::world::{Command, EventKind};
+use replicarium_table::Table;
 use replicarium_table::advice::{Advice, Situation, Step};
 use replicarium_table::backup::RestorePreview;
 use replicarium_table::grid::column::ServerState;
@@ -18,6 +19,8 @@ pub(crate) const STEPS: LaterSteps = LaterSteps {
     shows_problem: website::shows_problem,
     advice: |now| without_acks::advice(now).or_else(|| now.service_advice()),
     update_verdicts: Verdicts::updated,
+    are_verdicts_current: Verdicts::are_current,
+    follow_visitors: Table::follow_visitors,
     monitor: Monitor::of,
 };
 
@@ -98,7 +101,7 @@ fn make_a_mistake(sample: &FileRow, now: &Situation<'_>) -> Advice {
         let delete = Command::Delete { file: name.clone() };
         return Advice::offer("Now make a mistake.", format!("Delete {name}"), delete);
     }
-    let task = if now.grid.backup_time.is_some() { " First bring the backup up to date." } else { "" };
-    let question = format!("Do replicas protect you from mistakes?{task}");
-    now.before_backup().unwrap_or_else(|| Advice::with_step(question, "Back up", Step::BackUp))
+    let task = if now.grid.backup_time.is_some() { "First bring the backup up to date." } else { "" };
+    let back_up = || Advice::with_step(task, "Back up", Step::BackUp).after("Do replicas protect you from mistakes?");
+    now.before_backup().unwrap_or_else(back_up)
 }

@@ -14,6 +14,7 @@ use replicarium_engine::world::View;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_stage::words::short_name;
+use replicarium_table::Table;
 use replicarium_table::advice::{Advice, Situation};
 use replicarium_table::claim::writer::{is_writing_twice, promoted_for_file, receivers};
 use replicarium_table::grid::Grid;
@@ -111,6 +112,8 @@ pub(crate) struct LaterSteps {
     /// The advice about services and settings, while no guide is shown.
     pub(super) advice: fn(&Situation<'_>) -> Option<Advice>,
     pub(super) update_verdicts: fn(&Verdicts, &Session, &View) -> Verdicts,
+    pub(super) are_verdicts_current: fn(&Verdicts, &Session) -> bool,
+    pub(super) follow_visitors: fn(&mut Table, &Session) -> bool,
     pub(super) monitor: fn(&Session, &Grid, &Verdicts) -> Option<Monitor>,
 }
 
@@ -242,18 +245,16 @@ fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
     let mut holders = row.cells.iter().map(|cell| cell.server).filter(|server| row.has_copy_on(*server));
     let server = holders.next()?;
     let text = match holders.next() {
-        None => format!("Kill {server}: which files survive?"),
-        Some(_) => format!("Kill {server} and the other servers of {}: when is it lost?", short_name(&row.name)),
+        None => format!("Kill {server}. Which files survive?"),
+        Some(_) => format!("Kill {server} and the other servers of {}. When is it lost?", short_name(&row.name)),
     };
     Some(Advice::hint(text).pointing_at(Command::Kill { server }))
 }
 
 fn survive_a_kill(now: &Situation<'_>) -> Option<Advice> {
     let row = least_copied(now)?;
-    let Some(server) = row.primary.filter(|_| is_settled(row, now) && !now.has_requests() && !is_failing_over(now))
-    else {
-        return Some(Advice::default());
-    };
+    let is_ready = is_settled(row, now) && !now.has_requests() && !is_failing_over(now);
+    let (Some(server), true) = (row.primary, is_ready) else { return Some(Advice::default()) };
     if !row.has_replica() {
         return Some(now.second_copy(row));
     }

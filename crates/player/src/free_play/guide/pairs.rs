@@ -43,6 +43,9 @@ fn try_one(mut world: World, grid: &Grid, killed: Vec<ServerId>) -> Trial {
     for row in grid.files() {
         let survives = row.exists() && has(&world, row) && has(&later, row);
         if survives { &mut trial.surviving } else { &mut trial.lost }.push(row.name.clone());
+        if !survives && row.backup.is_some() && !row.is_backup_older {
+            trial.restorable.push(row.name.clone());
+        }
     }
     trial
 }

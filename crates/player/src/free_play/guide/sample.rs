@@ -50,7 +50,7 @@ pub(super) fn create(now: &Situation<'_>) -> Advice {
     let command = write(&name, SAMPLE_TEXT, Placement::EveryServer.adjustable());
     let reason = "This step needs a sample file.";
     match now.grid.limit(&command) {
-        Some(limit) => Advice::hint(format!("{reason} {limit}")),
+        Some(limit) => Advice::hint(limit).after(reason),
         None => Advice::offer(reason, format!("Write {name}"), command),
     }
 }

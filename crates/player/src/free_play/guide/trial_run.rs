@@ -1,6 +1,6 @@
 //! Plays the last step's trials on the table, one after the other, until one would lose a file.
 
-use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::advice::{Advice, Offer, Situation, Step};
 use replicarium_table::claim::{ClusterFact, TableClaim};
 use replicarium_table::grid::request::ADD_SERVER;
 use replicarium_table::trial::{ShownTrials, Trial};
@@ -61,11 +61,15 @@ impl TrialRun {
 
     /// None once every trial has passed. The advice points at the cure, and leaves it to the visitor.
     pub(crate) fn advice(&self, now: &Situation<'_>) -> Option<Advice> {
-        let Some(trial) = self.failure() else { return self.is_playing().then(Advice::default) };
-        let cure = now.second_copy(now.grid.row(&trial.lost[0])?);
-        Some(Advice {
-            meant: cure.meant.filter(|command| *command != ADD_SERVER),
-            ..Advice::with_step(cure.text, "Try again", Step::TryPairs)
-        })
+        let Some(trial) = self.failure() else {
+            return if self.is_playing() { Some(Advice::default()) } else { None };
+        };
+        let file = trial.lost.iter().min_by_key(|file| trial.restorable.contains(file))?;
+        let mut advice = now.second_copy(now.grid.row(file)?);
+        advice.offer = Some(Offer { label: "Try again".to_owned(), step: Step::TryPairs });
+        if advice.meant == Some(ADD_SERVER) {
+            advice.meant = None;
+        }
+        Some(advice)
     }
 }

@@ -125,13 +125,16 @@ impl<'a> Website<'a> {
     }
 
     fn undo_kill(&self, step: WebsiteStep) -> Option<Advice> {
-        let server = self.last_kill().filter(|_| self.now.can_undo)?;
+        if !self.now.can_undo {
+            return None;
+        }
+        let server = self.last_kill()?;
         match step {
             WebsiteStep::Failover if self.service.wanted == 1 => {
                 let text = format!("The only instance on {server} was a single point of failure.");
                 let was_hit =
                     self.verdict.is_down() || ServiceFact::succession(self.service, self.now.session).is_some();
-                was_hit.then(|| Advice::with_step(text, "Undo, and save it", Step::UndoKill))
+                if was_hit { Some(Advice::with_step(text, "Undo, and save it", Step::UndoKill)) } else { None }
             }
             WebsiteStep::SpareCapacity if self.verdict.is_overloaded() && self.service.shares_load => {
                 Some(Advice::with_step("There was no spare capacity.", "Undo, and add capacity", Step::UndoKill))
@@ -177,8 +180,10 @@ impl<'a> Website<'a> {
         if let Some(advice) = self.now.end_overload(service) {
             return Some(advice);
         }
-        let second = self.now.add_instance(service, 2, "This step needs a second instance.");
-        second.or_else(|| (!service.shares_load).then(|| share_load(service)))
+        match self.now.add_instance(service, 2, "This step needs a second instance.") {
+            None if !service.shares_load => Some(share_load(service)),
+            second => second,
+        }
     }
 
     fn kill_under_load(&self, guide: &Guide) -> Advice {

@@ -18,7 +18,10 @@ pub(super) fn advice(now: &Situation<'_>) -> Option<Advice> {
     }
     let row = sample::row(now).filter(|row| row.has_replica())?;
     let has_just_switched = given(now.session).next_back().is_some_and(is_toggle);
-    has_just_switched.then(|| Advice::with_step("", "Write twice", Step::WriteTwice(row.name.clone())))
+    if !has_just_switched {
+        return None;
+    }
+    Some(Advice::with_step("", "Write twice", Step::WriteTwice(row.name.clone())))
 }
 
 fn kill_before_update(row: &FileRow, now: &Situation<'_>) -> Option<Advice> {

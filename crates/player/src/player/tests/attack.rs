@@ -28,7 +28,7 @@ fn an_attack_names_the_lost_contents_changes_nothing_and_fails_after_its_fix() {
     assert_eq!(
         captions,
         [
-            "The attack runs on a copy of your cluster. First: kill S1.",
+            "First: kill S1. The attack runs on a copy of your cluster.",
             "You would lose draft.txt, which says “Dear Ann,”."
         ]
     );
@@ -38,12 +38,14 @@ fn an_attack_names_the_lost_contents_changes_nothing_and_fails_after_its_fix() {
     );
     assert_eq!(visitor.session().trace_hash(), before);
     visitor.send(FreePlayMessage::ShowReport);
-    assert!(matches!(visitor.player.dialog(), Some(Dialog::Report(report)) if report.confirmation.is_some()));
+    let Some(Dialog::Report(report)) = visitor.player.dialog() else { panic!("there is no report") };
+    let confirmation = report.confirmation.as_ref().unwrap();
+    assert!(confirmation.ends_with("It costs 2 more copies. Writes fail with 2 servers down."), "{confirmation}");
     visitor.send(Message::Close);
 
     assert_eq!(
         visitor.advice().text,
-        "A tested fix: keep 3 copies of draft.txt and refuse a write that fewer than 2 servers can store. It costs 2 more copies. Writes fail with 2 servers down."
+        "A tested fix: keep 3 copies of draft.txt and refuse a write that fewer than 2 servers can store."
     );
     visitor.accept("Fix it and try again");
     assert_eq!(
@@ -119,7 +121,7 @@ fn a_fix_that_refuses_the_write_says_so_and_a_cluster_that_refuses_all_is_not_pr
     visitor.give(Command::Delete { file: "draft.txt".to_owned() });
     attack(&mut visitor);
     visitor.accept("Fix it and try again");
-    assert_eq!(visitor.caption(), "The same attack now loses nothing, because its write is never acknowledged.");
+    assert_eq!(visitor.caption(), "The same attack now loses nothing. Its write is never acknowledged.");
     for server in [S2, S3] {
         visitor.give(Command::Crash { server });
     }

@@ -58,7 +58,8 @@ fn each_step_ends_when_the_run_shows_its_result() {
     let trials = &visitor.free_play().picture().table.trials;
     assert_eq!(trials.passed.len(), 2);
     let [lost, surviving] = ["draft.txt", "notes.txt"].map(|name| vec![name.to_owned()]);
-    assert_eq!(trials.current, Some(Trial { killed: vec![S2, S3], lost, surviving, ..Trial::default() }));
+    let restorable = lost.clone();
+    assert_eq!(trials.current, Some(Trial { killed: vec![S2, S3], lost, restorable, surviving, ..Trial::default() }));
     visitor.give(visitor.row("draft.txt").more().unwrap());
     visitor.press_offer("Try every pair");
     assert_eq!(visitor.row("draft.txt").holders.len(), 3, "a copy that is only wanted is made before the trials");

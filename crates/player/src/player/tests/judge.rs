@@ -3,12 +3,16 @@
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{Content, FileId, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::{
-    Command, CopyView, EventKind, MessageKind, OperationKind, OutcomeView, ServerStatus, ServerView, View,
+    Command, CopyView, EventKind, MessageKind, OperationKind, OutcomeView, Placement, ReadFrom, ServerStatus,
+    ServerView, View,
 };
 use replicarium_session::{Session, Subject};
+use replicarium_stage::words::short_name;
 use replicarium_table::Table;
+use replicarium_table::caption::{Caption, DETAIL_LIMIT, HEADLINE_LIMIT};
 use replicarium_table::claim::{ClusterFact, Fate, FileFact, RequestFact, ServerFact, TableClaim, WritePhase};
 use replicarium_table::grid::Grid;
+use replicarium_table::grid::column::ServerState;
 use replicarium_table::grid::row::CellState;
 use replicarium_table::payload::Payload;
 use replicarium_table::transfer::Place;
@@ -26,6 +30,8 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
         return Ok(());
     };
     let picture = free_play.picture();
+    check_lines(&picture.caption(), &picture.table.advice.text)?;
+    check_essentials(picture)?;
     let session = free_play.session();
     let judge = Judge { is_at_rest: free_play.is_over(), ..Judge::of(session) };
     if let Some(claim) = picture.claims.iter().chain(&picture.table.advice.claims).find(|claim| !judge.holds(claim)) {
@@ -48,6 +54,33 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
         judge.check_congratulation()?;
     }
     session.violations().first().map_or(Ok(()), |violation| Err(format!("{violation:?}")))
+}
+
+/// A caption has a headline, and fits its two lines.
+pub(super) fn check_lines(caption: &Caption, advice: &str) -> Result<(), String> {
+    let headline = caption.headline().text();
+    let detail = format!("{} {advice}", caption.rest().text());
+    let fits =
+        (1..=HEADLINE_LIMIT).contains(&headline.chars().count()) && detail.trim().chars().count() <= DETAIL_LIMIT;
+    if fits { Ok(()) } else { Err(format!("this doesn't fit two lines: {headline} / {detail}")) }
+}
+
+/// No loss and no outage is left out for lack of room.
+fn check_essentials(picture: &Picture) -> Result<(), String> {
+    let text = picture.caption().text();
+    for claim in &picture.claims {
+        let signs: &[&str] = match claim {
+            TableClaim::Files(_, Fate::Lost) => &["is lost", "are lost"],
+            TableClaim::Files(_, Fate::WriteLost) => &["was lost", "were lost", "lost a write"],
+            TableClaim::Files(_, Fate::Unavailable) => &["unavailable"],
+            TableClaim::OfService(..) if claim.is_bad_news() => &["is down", "overloaded", "isitors"],
+            _ => continue,
+        };
+        if !signs.iter().any(|sign| text.contains(sign)) {
+            return Err(format!("this is left out: {}", claim.sentence()));
+        }
+    }
+    Ok(())
 }
 
 struct Judge<'a> {
@@ -160,6 +193,7 @@ impl<'a> Judge<'a> {
     fn holds(&self, claim: &TableClaim) -> bool {
         match claim {
             TableClaim::Server(server, fact) => self.of_server(*server, fact),
+            TableClaim::Servers(servers, state) => servers.iter().all(|server| self.has_state(*server, *state)),
             TableClaim::File(name, fact) => self.of_file(name, fact),
             TableClaim::Files(names, fate) => names.iter().all(|name| self.has_fate(name, *fate)),
             TableClaim::Request(name, kind, fact) => self.of_request(name, *kind, fact),
@@ -170,14 +204,21 @@ impl<'a> Judge<'a> {
         }
     }
 
+    fn has_state(&self, server: ServerId, state: ServerState) -> bool {
+        let status = match state {
+            ServerState::Killed => ServerStatus::Killed,
+            ServerState::Crashed => ServerStatus::Crashed,
+            ServerState::Paused => ServerStatus::Paused,
+            ServerState::CutOff | ServerState::Running => ServerStatus::Up,
+        };
+        self.status(server) == Some(status) && self.is_reachable(server) == (state == ServerState::Running)
+    }
+
     fn of_server(&self, server: ServerId, fact: &ServerFact) -> bool {
         let status = self.status(server);
         let earlier_status = || Judge::of(&self.before_action()).status(server);
         match fact {
-            ServerFact::Killed => status.is_none_or(|status| status == ServerStatus::Killed),
-            ServerFact::Crashed => status == Some(ServerStatus::Crashed),
-            ServerFact::CutOff => status == Some(ServerStatus::Up) && !self.is_reachable(server),
-            ServerFact::Silent => !self.is_reachable(server) && self.of_cluster(&ClusterFact::Electing),
+            ServerFact::Silent(role) => !self.is_reachable(server) && self.of_cluster(&ClusterFact::Electing(role)),
             ServerFact::Joined => status.is_some() && earlier_status().is_none(),
             ServerFact::Leaving => status.is_some() && !self.session.is_staying(server),
             ServerFact::Removed => status.is_none(),
@@ -187,13 +228,13 @@ impl<'a> Judge<'a> {
             ServerFact::AskedToLead => {
                 matches!(self.last_command(), Some(Command::Promote { server: named } | Command::TakeOver { server: named, .. }) if *named == server)
             }
-            ServerFact::Leads(files) => files.iter().all(|name| self.leader(name) == Some(server)),
+            ServerFact::Leads(_, files) => files.iter().all(|name| self.leader(name) == Some(server)),
         }
     }
 
     fn of_file(&self, name: &str, fact: &FileFact) -> bool {
         match fact {
-            FileFact::StoredOn(servers) => self.is_stored_on(name, servers),
+            FileFact::StoredOn(servers) | FileFact::ShardsOn(servers) => self.is_stored_on(name, servers),
             FileFact::Redundant => self.usable(name).len() > 1,
             FileFact::UpToDate => self.current(name).len() > 1 && self.current(name) == self.anywhere(name),
             FileFact::OnlyOn(server) => {
@@ -203,6 +244,11 @@ impl<'a> Judge<'a> {
                 self.is_stored_on(name, servers) && self.files().all(|file| file != name)
             }
             FileFact::InBackup => self.in_backup(name).is_some(),
+            FileFact::Corrupt(count) => self.with_copy(name, |copy| copy.health == CopyHealth::Corrupt).len() == *count,
+            FileFact::Differs(difference) => {
+                let [one, other] = difference.sites.map(|site| Some(&copy_on(self.server(site)?, name)?.content));
+                one != other
+            }
             FileFact::HadLastCopy(server) => {
                 let had_it = Judge::of(&self.before_action()).anywhere(name).contains(server);
                 had_it && self.anywhere(name).is_empty() && self.in_backup(name).is_none()
@@ -242,8 +288,20 @@ impl<'a> Judge<'a> {
             Fate::WriteLost => {
                 world.files().any(|file| world.file_name(file) == name && world.lost_write(file).is_some())
             }
-            Fate::Unavailable => self.is_stored_on(name, &[]),
+            Fate::Unavailable => self.is_stored_on(name, &[]) || !self.serves(name),
         }
+    }
+
+    /// Whether a read and a write would both succeed.
+    fn serves(&self, name: &str) -> bool {
+        let file = || name.to_owned();
+        let read = Command::Read { file: file(), from: ReadFrom::Primary };
+        let write = Command::Write { file: file(), content: Content::new(b"probe"), placement: Placement::EveryServer };
+        let mut session = self.session.clone();
+        let probes: Vec<_> = [read, write].into_iter().filter_map(|probe| session.apply(probe).unwrap()).collect();
+        session.advance(session.now() + Span::from_millis(100));
+        let operations = session.view().operations;
+        operations.iter().all(|one| !probes.contains(&one.id) || matches!(one.outcome, OutcomeView::Ok { .. }))
     }
 
     fn of_request(&self, name: &str, kind: OperationKind, fact: &RequestFact) -> bool {
@@ -256,6 +314,7 @@ impl<'a> Judge<'a> {
             (RequestFact::Took(span), OutcomeView::Ok { .. }) => operation.ended == Some(operation.started + *span),
             (RequestFact::NoServerAnswers, OutcomeView::Pending) => self.leader(name).is_none(),
             (RequestFact::Returned(claimed), OutcomeView::Ok { content, .. }) => claimed == content,
+            (RequestFact::Stale, OutcomeView::Ok { .. }) => self.session.missed_by(operation.id).is_some(),
             (RequestFact::Deleted { has_backup }, OutcomeView::Ok { .. }) => {
                 !has_backup || self.in_backup(name).is_some()
             }
@@ -272,12 +331,21 @@ impl<'a> Judge<'a> {
                 *servers == self.view.servers.len() && *files == self.files().count()
             }
             ClusterFact::IsFailover => self.has_happened(|kind| matches!(kind, EventKind::Promoted { .. })),
-            ClusterFact::WouldLose(trial) => trial.lost.iter().all(|name| !self.outlasts(name, trial)),
+            ClusterFact::WouldLose(trial) => {
+                let is_kept = |name: &String| {
+                    let mut latest = self.current(name).into_iter().filter_map(|one| copy_on(self.server(one)?, name));
+                    self.in_backup(name)
+                        .is_some_and(|kept| self.current(name).is_empty() || latest.any(|copy| copy.content == kept))
+                };
+                trial.lost.iter().all(|name| !self.outlasts(name, trial)) && trial.restorable.iter().all(is_kept)
+            }
             ClusterFact::SurvivesAnyPair => self.check_congratulation().is_ok(),
-            ClusterFact::Split => self.view.links.iter().any(|link| link.cut),
+            ClusterFact::LinksCut(count) => {
+                self.view.links.iter().chain(&self.view.client_cuts).filter(|link| link.cut).count() == *count
+            }
             ClusterFact::Healed => self.view.links.iter().all(|link| !link.cut),
-            ClusterFact::Electing => !self.is_at_rest && names().any(|name| self.leader(name).is_none()),
-            ClusterFact::TookOver { servers, files } => {
+            ClusterFact::Electing(_) => !self.is_at_rest && names().any(|name| self.leader(name).is_none()),
+            ClusterFact::TookOver { servers, files, .. } => {
                 let was_promoted = |one: &ServerId| {
                     let is_of_file =
                         |group| self.all_files().any(|file| self.session.world().group_of(file) == Some(group));
@@ -286,11 +354,6 @@ impl<'a> Judge<'a> {
                 let is_led = |name: &String| self.leader(name).is_some_and(|leader| servers.contains(&leader));
                 servers.iter().all(|server| self.is_reachable(*server) && was_promoted(server))
                     && files.iter().flatten().all(is_led)
-            }
-            ClusterFact::SeveralPrimaries => {
-                let files = self.all_files().map(|file| self.session.file_name(file));
-                let leaders: Vec<ServerId> = files.filter_map(|name| self.leader(name)).collect();
-                leaders.iter().min() != leaders.iter().max()
             }
             ClusterFact::CopyingSeveral | ClusterFact::TryingPairs => !self.is_at_rest,
             ClusterFact::SafeFiles { safe, .. } => {
@@ -349,7 +412,7 @@ impl<'a> Judge<'a> {
         let warnings = grid.warnings();
         let mut exposed = self.files().filter(|name| self.current(name).len() < 2 && !self.may_be_deleted(name));
         exposed
-            .find(|name| !warnings.contains(name))
+            .find(|name| !warnings.contains(&short_name(name)))
             .map_or(Ok(()), |name| Err(format!("{name} is not named in: {warnings}")))
     }
 
@@ -441,11 +504,12 @@ fn the_judge_notices_false_claims() {
         TableClaim::Files(vec![notes()], Fate::Lost),
         TableClaim::Files(vec![notes()], Fate::WriteLost),
         TableClaim::Files(vec![draft()], Fate::Unavailable),
-        TableClaim::Server(S1, ServerFact::Killed),
-        TableClaim::Server(S2, ServerFact::Leads(vec![notes()])),
+        TableClaim::Servers(vec![S1], ServerState::Killed),
+        TableClaim::Servers(vec![S1], ServerState::CutOff),
+        TableClaim::Server(S2, ServerFact::Leads("primary", vec![notes()])),
         TableClaim::Request(notes(), OperationKind::Write, RequestFact::TimedOut),
         TableClaim::Cluster(ClusterFact::SafeFiles { safe: 2, total: 2 }),
-        TableClaim::Cluster(ClusterFact::Electing),
+        TableClaim::Cluster(ClusterFact::Electing("primary")),
         TableClaim::Cluster(ClusterFact::Restored(None)),
     ] {
         assert!(!judge.holds(&claim), "{claim:?}");

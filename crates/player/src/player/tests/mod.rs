@@ -3,9 +3,11 @@
 mod attack;
 mod browser;
 mod controls;
+mod frames;
 mod guide;
 mod judge;
 mod judge_services;
+mod lines;
 mod lost_work;
 mod own_files;
 mod picture;

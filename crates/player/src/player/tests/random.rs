@@ -35,7 +35,8 @@ use crate::player::message::{Control, FreePlayMessage, Message, RunMessage, Sear
 const ACTIONS: usize = 24;
 const PROMPTS_LIMIT: usize = 60;
 /// The visitor also writes to the guide's own files.
-const NAMES: [&str; 5] = ["notes.txt", "draft.txt", "sample.txt", "mine.txt", "photo.png"];
+const NAMES: [&str; 6] =
+    ["notes.txt", "draft.txt", "sample.txt", "mine.txt", "photo.png", "Minutes of the meeting on 1. March.txt"];
 
 fn is_own(command: &Command) -> bool {
     matches!(command, Command::Write { content, .. } if content.bytes().starts_with(MARK.as_bytes()))

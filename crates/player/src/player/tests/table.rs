@@ -4,6 +4,7 @@ use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::Command;
 use replicarium_table::advice::Step;
 use replicarium_table::backup::RestorePreview;
+use replicarium_table::claim::{FileFact, TableClaim};
 use replicarium_table::grid::ADDED_FILES_LIMIT;
 use replicarium_table::grid::request::Request;
 use replicarium_table::grid::row::{CellState, Flaw, Status};
@@ -33,7 +34,7 @@ fn the_opening_shows_an_update_its_acks_and_the_next_update_in_a_queue() {
 fn the_first_loss_leads_to_a_second_copy_and_to_the_same_kill_survived() {
     for mut visitor in [Visitor::in_opening(), Visitor::after_opening()] {
         visitor.give(Command::Kill { server: S1 });
-        assert_eq!(visitor.caption(), "S1 is gone, and so is its disk. draft.txt is lost.");
+        assert_eq!(visitor.caption(), "draft.txt is lost.");
         assert_eq!(visitor.row("notes.txt").verdict(), "2 copies survive");
         visitor.wait();
         visitor.accept("Undo, and save it");
@@ -130,11 +131,9 @@ fn a_file_that_survives_unacknowledged_is_told_so() {
     visitor.wait_until(|visitor| visitor.row("mine.txt").holders.len() == 3);
     visitor.give(Command::Kill { server: S1 });
     visitor.wait();
-    assert!(
-        visitor.caption().contains("mine.txt survives on S2 and S3, but the client was never told."),
-        "{}",
-        visitor.caption()
-    );
+    let survival = TableClaim::File("mine.txt".to_owned(), FileFact::SurvivesUnacknowledged(vec![S2, S3]));
+    assert!(visitor.free_play().picture().claims.contains(&survival));
+    assert_eq!(visitor.caption(), "draft.txt is lost. mine.txt survives, but got no ack.");
 }
 
 #[test]
@@ -193,7 +192,8 @@ fn a_replay_names_the_files_that_an_action_would_discard() {
     visitor.write("mine.txt");
     visitor.wait();
     visitor.send(RunMessage::Play(true));
-    assert_eq!(visitor.caption(), Visitor::after_opening().caption(), "it begins with the first picture");
+    let claims = |visitor: &Visitor| visitor.free_play().picture().claims.clone();
+    assert_eq!(claims(&visitor), claims(&Visitor::after_opening()), "it begins with the first picture");
     assert!(visitor.advice().text.ends_with("including your writes of mine.txt."));
     assert_eq!(visitor.advice().offer.as_ref().map(|offer| &offer.step), Some(&Step::BackToNow));
 }

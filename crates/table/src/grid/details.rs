@@ -1,9 +1,9 @@
-//! What the table shows beyond free play: zones, names, each protocol's roles, shards, siblings and copies in memory.
+//! What depends on the protocol and the scenario: zones, names, each protocol's roles, shards, siblings and copies in memory.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use replicarium_engine::check::{Claim, CopyHealth};
+use replicarium_engine::check::{self, CopyHealth};
 use replicarium_engine::replication::{Description, Layout, Property};
 use replicarium_engine::sim::{Content, FileId, NodeId, ServerId};
 use replicarium_engine::world::{
@@ -15,42 +15,44 @@ use replicarium_stage::scene::short_text;
 use replicarium_stage::shard::shard_name;
 use replicarium_stage::words::list;
 
-use crate::grid::column::{Column, ServerRole, ServerState};
-use crate::grid::row::{CellState, FileRow, Flaw, Status};
-use crate::grid::{CLIENT, Grid, lane};
+use super::column::{Column, ServerRole, ServerState};
+use super::row::{CellState, FileRow, Flaw, Status};
+use super::{CLIENT, Grid, lane};
 use crate::is_free_play;
 
 /// The first words of a longer shard would say little about the file.
 const READABLE_SHARD_BYTES: usize = 120;
 
-pub(super) fn of(session: &Session, view: &View) -> Grid {
-    let mut grid = Grid::with_columns(columns(session, view), session, view);
-    grid.names = session.names();
+pub(super) fn add(grid: &mut Grid, session: &Session, view: &View) {
     for row in &mut grid.rows {
         if let Some(file) = session.describe(row.file) {
-            add_details(Rc::make_mut(row), &file, session, view);
+            let is_repaired = grid.write_rules.is_some() && row.wanted.is_some();
+            add_to_row(Rc::make_mut(row), &file, is_repaired, session, view);
         }
     }
-    let mut lanes = lanes(&grid, session.description(), view);
+    let mut lanes = lanes(grid, session.description(), view);
     for link in view.links.iter().filter(|link| link.cut) {
         lanes.remove(&lane(link.first, link.second));
     }
     grid.lanes = Some(lanes);
-    grid
 }
 
-fn columns(session: &Session, view: &View) -> Vec<Column> {
+pub(super) fn columns(session: &Session, view: &View) -> Vec<Column> {
     let mut files = view.ledger.rows.iter().filter_map(|row| session.describe(row.file));
     let has_shared_roles = files.all(|file| file.group == MAIN_GROUP || !file.protocol.has_leader());
     let walls = partitions(view).into_iter().filter(|partition| partition.effect == CUT_OFF);
     let cut_off: Vec<NodeId> = walls.flat_map(|partition| partition.side).collect();
     let column = |server: &ServerView| {
-        let mut column = Column::of(server, session, view);
-        if server.status == ServerStatus::Up {
-            column.state = if cut_off.contains(&server.id.into()) { ServerState::CutOff } else { ServerState::Running };
+        let mut column = Column::of(server, session);
+        if column.is_running() && cut_off.contains(&server.id.into()) {
+            column.state = ServerState::CutOff;
         }
-        column.role = has_shared_roles.then(|| role(server, session.description()));
-        column.zone = (!is_free_play(session.scenario())).then_some(server.zone);
+        if has_shared_roles {
+            column.role = Some(role(server, session.description()));
+        }
+        if !is_free_play(session.scenario()) {
+            column.zone = Some(server.zone);
+        }
         column
     };
     view.servers.iter().map(column).collect()
@@ -92,10 +94,9 @@ fn lanes(grid: &Grid, protocol: Description, view: &View) -> BTreeSet<[NodeId; 2
     lanes
 }
 
-fn add_details(row: &mut FileRow, file: &FileDescription, session: &Session, view: &View) {
-    let (_, reason) = session.ledger_reason(file.file);
-    let is_in_page_cache =
-        |server| reason.claims().any(|claim| matches!(claim, Claim::Unsynced(servers) if servers.contains(&server)));
+/// If its primary repairs a file, a copy that is not on disk yet is shown as coming, and not as a flaw.
+fn add_to_row(row: &mut FileRow, file: &FileDescription, is_repaired: bool, session: &Session, view: &View) {
+    let unsynced = unsynced(file.file, session, view);
     let exists = row.exists();
     let is_new = row.status == Status::BeingWritten;
     let has_arrived = view.servers.iter().flat_map(|server| &server.copies).any(|copy| copy.file == file.file);
@@ -105,11 +106,15 @@ fn add_details(row: &mut FileRow, file: &FileDescription, session: &Session, vie
         cell.text = holder.and_then(|holder| text(holder, file.protocol));
         cell.station =
             server.groups.iter().find(|one| one.group == file.group).and_then(|one| Some(one.station?.title));
+        if is_repaired && !matches!(cell.state, CellState::Copy { .. }) {
+            continue;
+        }
         let is_member = server.status == ServerStatus::Up && holder.is_some_and(|holder| holder.is_member);
         match server.copies.iter().find(|copy| copy.file == file.file) {
             Some(copy) => {
+                let is_in_memory = unsynced.contains(&server.id) || !(copy.on_disk || is_repaired);
                 let flaw = match (copy.health, &cell.state) {
-                    (CopyHealth::Fresh, _) if !copy.on_disk || is_in_page_cache(server.id) => Some(Flaw::InMemory),
+                    (CopyHealth::Fresh, _) if is_in_memory => Some(Flaw::InMemory),
                     (CopyHealth::Corrupt, _) if has_failed_checksum(server.id, file.file, session) => {
                         Some(Flaw::FailedChecksum)
                     }
@@ -133,9 +138,23 @@ fn add_details(row: &mut FileRow, file: &FileDescription, session: &Session, vie
         }
     }
     let pieces = row.cells.iter().filter(|cell| row.has_copy_on(cell.server)).count();
-    if row.status == Status::WriteLost && pieces < file.protocol.holders_needed() {
+    if row.status == Status::WriteLost && !is_repaired && pieces < file.protocol.holders_needed() {
         row.status = Status::Lost;
     }
+}
+
+/// The servers that have a file only in their page cache.
+fn unsynced(file: FileId, session: &Session, view: &View) -> Vec<ServerId> {
+    // The ledger's reason is slow to make.
+    if !view.policy.control.defers_syncs() {
+        return Vec::new();
+    }
+    let (_, reason) = session.ledger_reason(file);
+    let servers = reason.claims().find_map(|claim| match claim {
+        check::Claim::Unsynced(servers) => Some(servers.clone()),
+        _ => None,
+    });
+    servers.unwrap_or_default()
 }
 
 /// Whether a server has noticed the latest damage to its copy.
@@ -155,7 +174,7 @@ fn label(holder: &HolderView, protocol: Description) -> Option<String> {
     if !holder.hints.is_empty() {
         return Some(format!("hint for {}", list(&holder.hints, 1, "servers")));
     }
-    has_siblings(holder, protocol).then(|| format!("{} siblings", holder.copies.len()))
+    if has_siblings(holder, protocol) { Some(format!("{} siblings", holder.copies.len())) } else { None }
 }
 
 /// The concurrent updates of a CRDT have one value.
@@ -183,5 +202,5 @@ fn text_of_shard(bytes: &[u8]) -> Option<String> {
     }
     let text = String::from_utf8_lossy(bytes);
     let text = text.trim_matches(['\0', char::REPLACEMENT_CHARACTER]);
-    short_text(&Content::new(text.as_bytes())).filter(|_| !text.contains(char::REPLACEMENT_CHARACTER))
+    if text.contains(char::REPLACEMENT_CHARACTER) { None } else { short_text(&Content::new(text.as_bytes())) }
 }
