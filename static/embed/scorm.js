@@ -425,7 +425,15 @@ async function launch() {
     }
   };
   const tabs = new Tabs([student, ...record.named], {
-    onJoin() {
+    async onJoin(isRevised) {
+      if (isRevised && student) {
+        // This tab's score counts other exercises, and would replace the new tab's.
+        await share();
+        stop();
+        page.remove();
+        notice("This activity has been revised, and your work has moved to its newer tab. Close this tab.", "tabs");
+        return;
+      }
       // The new tab has committed the values that it started from.
       share();
       report();

@@ -5,17 +5,20 @@
  * @typedef {object} Message
  * @property {string} tab the sender
  * @property {string} stamp a random ID of this message
+ * @property {string} [revision] the revision of the package that a tab has just opened
  * @property {string} [text] the sender's saved text. A tab that has just opened sends none.
  */
 
 /**
  * @typedef {object} Listener
- * @property {() => void} onJoin another tab has opened, and needs this one's progress
+ * @property {(isRevised: boolean) => void} onJoin another tab has opened, perhaps with a newer package, and needs this one's progress
  * @property {(text: string, tab: string) => Promise<void>} onText settles when the text is merged
  */
 
 /** @returns {string} */
 const randomId = () => crypto.getRandomValues(new Uint32Array(2)).join("-");
+
+const REVISION = document.documentElement.dataset.revision;
 
 export class Tabs {
   #id = randomId();
@@ -30,15 +33,15 @@ export class Tabs {
   constructor(names, { onJoin, onText }) {
     this.#channel = new BroadcastChannel(`replicarium-tabs ${JSON.stringify([location.pathname, ...names])}`);
     this.#merged = new Set([this.#latestStamp()]);
-    this.#channel.onmessage = async (/** @type {MessageEvent<Message>} */ { data: { tab, stamp, text } }) => {
+    this.#channel.onmessage = async (/** @type {MessageEvent<Message>} */ { data: { tab, stamp, revision, text } }) => {
       if (text === undefined) {
-        onJoin();
+        onJoin(revision !== REVISION);
       } else {
         await onText(text, tab);
         this.#merged.add(stamp);
       }
     };
-    this.#channel.postMessage({ tab: this.#id, stamp: randomId() });
+    this.#channel.postMessage({ tab: this.#id, stamp: randomId(), revision: REVISION });
   }
 
   /** @param {string} text */

@@ -1,7 +1,20 @@
 // An exercise counts only inside its learning platform's frame. That frame's address has the parameter `platform`, and
 // passes it on to every link. A tab that is opened from there therefore knows that it must show no exercise.
 {
-  const platform = new URLSearchParams(location.search).get("platform");
+  /** A search or a key in the manual leaves the parameter behind, so a tab remembers it. @returns {string | null} */
+  const platformOfTab = () => {
+    const named = new URLSearchParams(location.search).get("platform");
+    const name = `replicarium-platform:${location.pathname.replace(/(?:(?:manual|workshop|nines)\/.*|[^/]*)$/, "")}`;
+    try {
+      if (named !== null && parent === self) {
+        sessionStorage.setItem(name, named);
+      }
+      return named ?? sessionStorage.getItem(name);
+    } catch {
+      return named;
+    }
+  };
+  const platform = platformOfTab();
 
   /** @param {Event} event */
   const markLink = (event) => {

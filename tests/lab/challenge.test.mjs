@@ -49,6 +49,8 @@ test("a write is lost on a phone by stopping at its ack", () => withLab(PHONE, e
   await lab.expectText("allowance", "Faults: 1 of 1");
   await lab.page.reload();
   await lab.expectText("given", "Kill S1");
+  // The panel scrolls behind Submit, and a button that is half hidden would count as too small.
+  await lab.measure(() => document.querySelector("[data-testid=move-write]").scrollIntoView({ block: "start" }));
   await lab.assertAccessible();
   await lab.click("hand-in");
   await lab.expect("grade", "data-passed", "true");

@@ -51,6 +51,9 @@ async function forma(kind, students = { a: {} }) {
   const { origin } = await serve({
     "/package/": (request, response) => {
       const path = new URL(request.url, "http://localhost").pathname.slice("/package/".length);
+      if (server.guardsFiles) {
+        return response.writeHead(401).end();
+      }
       if (!server.files[path]) {
         server.missing.push(path);
         return response.writeHead(404).end();
@@ -76,7 +79,7 @@ async function forma(kind, students = { a: {} }) {
     },
   }, { hasIndex: false });
   const open = async (student, options = {}) => {
-    const tab = await visit(`${origin}/play/${student}`, { allowed: /403|Synchronous/, ...options });
+    const tab = await visit(`${origin}/play/${student}`, { allowed: /40[13]|Synchronous/, ...options });
     const page = tab.frameLocator("iframe").frameLocator("iframe");
     return { tab, context: tab.context(), page, find: within(page), notice: tab.frameLocator("iframe").locator("#notice") };
   };
@@ -186,6 +189,8 @@ test("Forma: no link in a new tab leads to an exercise", async () => {
   const lab = await inNewTab(find("workshop").contentFrame().locator("[data-testid=open-lab]"));
   await within(lab)("site-learn").click();
   await isRefused(await inNewTab(within(lab)("open-workshop")));
+  await lab.goto(new URL("manual/index.html", lab.url()).href);
+  await within(lab)("site-learn").click();
   await within(lab)("open-course").click();
   await isRefused(lab);
   assert.deepEqual(server.missing, []);
@@ -251,6 +256,34 @@ test("Forma: a package that is unzipped over the old one appears at the next vis
   await find("lesson-one-copy").waitFor();
   assert.equal(await tab.mainFrame().childFrames()[0].title(), "Revised");
   await until(() => score("a") === share(server, 1), "the score follows the new total");
+  await context.close();
+});
+
+test("Forma: a tab from before a revision hands its work over, and saves no more", async () => {
+  const { server, open, score } = await forma("lesson");
+  const old = await open("a");
+  await takeLesson(old.page);
+  await until(() => score("a") === 100, "the gradebook has the lesson");
+  server.files = unpacked("course");
+  const revised = await open("a", { context: old.context });
+  await old.notice.getByText("has been revised").waitFor();
+  await revised.find(`lesson-${LESSON}`).getByText("finished").waitFor();
+  await until(() => score("a") === share(server, 1), "the score follows the new total");
+  await old.tab.mainFrame().childFrames()[0].evaluate(() => dispatchEvent(new PageTransitionEvent("pagehide")));
+  assert.equal(score("a"), share(server, 1));
+  await old.context.close();
+});
+
+test("Forma: an exercise that a logout withholds says so, and opens after a login", async () => {
+  const { server, open } = await forma("course");
+  const { context, page, find } = await open("a");
+  await find("course").waitFor();
+  server.guardsFiles = true;
+  await find(`lesson-${LESSON}`).click();
+  await page.getByText("you seem to be logged out").first().waitFor();
+  server.guardsFiles = false;
+  await page.getByRole("button", { name: "Try again" }).click();
+  await find("exercise").waitFor();
   await context.close();
 });
 

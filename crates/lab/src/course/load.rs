@@ -8,6 +8,7 @@ use web_sys::{ReadableStreamDefaultReader, Response};
 
 use crate::act::load_error::LoadError;
 use crate::browser::dom;
+use crate::course::platform;
 
 /// The folder of the built-in course, relative to the page.
 const FOLDER: &str = "exercises";
@@ -18,12 +19,21 @@ pub(super) async fn text(file: &str) -> Result<String, LoadError> {
     let answer =
         answer.ok_or_else(|| LoadError::download(format!("{file} can't be loaded; check your network connection")))?;
     match answer.status() {
+        _ if asks_for_login(&answer) => Err(LoadError::download(format!(
+            "{file} can't be loaded, because you seem to be logged out. Log in again in another tab, and then try again"
+        ))),
         status @ 500.. => {
             Err(LoadError::download(format!("{file} can't be loaded: the server responded with status {status}")))
         }
         _ if !answer.ok() => Err(LoadError::missing(file)),
         _ => read(file, &answer).await,
     }
+}
+
+/// Outside a learning platform, 403 may come from an object store that doesn't have the file.
+fn asks_for_login(answer: &Response) -> bool {
+    let is_login_page = answer.redirected() && !answer.url().contains(".toml");
+    answer.status() == 401 || platform::is_present() && (answer.status() == 403 || is_login_page)
 }
 
 /// Falls back from a course's own file to the built-in exercise or workshop task of the same name.

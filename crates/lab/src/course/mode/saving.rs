@@ -106,7 +106,9 @@ impl CourseState {
     pub(super) fn deliver_all(&self, delivery: Delivery, out: &mut Effects) {
         let name = with_student("replicarium-answers", self.name().as_deref());
         deliver(delivery, &name, &file_text(&self.progress.handed_in(&self.learner(), None)));
-        if delivery == Delivery::Download {
+        if delivery == Delivery::Download && platform::is_present() {
+            out.info(format!("Keep {name} for “Import”, or for your teacher."));
+        } else if delivery == Delivery::Download {
             out.info(format!("Give {name} to your teacher."));
         }
     }
