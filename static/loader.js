@@ -5,6 +5,7 @@ import { keepFocus } from "./site/focus.js";
 import { unlessLeaving } from "./site/leaving.js";
 import { showPanicDialog } from "./site/panic-dialog.js";
 import { allowTranslation } from "./site/translation.js";
+import { addTypeface } from "./site/typeface.js";
 import { updateOnRequest, updatePage } from "./site/update.js";
 import { listenForFiles } from "./workshop/copy-dialog.js";
 import { handleForms } from "./workshop/forms.js";
@@ -125,6 +126,7 @@ async function load() {
   }
 }
 
+addTypeface();
 updateOnRequest();
 addEventListener("replicarium-work-stored", requestPersistence);
 if (isLab) {

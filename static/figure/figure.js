@@ -3,6 +3,7 @@
 import { keepFocus } from "../site/focus.js";
 import { unlessLeaving } from "../site/leaving.js";
 import { allowTranslation } from "../site/translation.js";
+import { addTypeface } from "../site/typeface.js";
 import { listenForFiles } from "../workshop/copy-dialog.js";
 import { handleForms } from "../workshop/forms.js";
 import { interpretOnDemand } from "../workshop/on-demand.js";
@@ -43,6 +44,7 @@ const panics = new EventTarget();
 
 /** @returns {Promise<Program>} */
 async function download() {
+  addTypeface();
   listenForFiles();
   interpretOnDemand(() => import("../workshop/interpreter.js"));
   const wasm = fetch(new URL("./program_bg.wasm", import.meta.url));

@@ -25,9 +25,17 @@ export function showPlaceholder(host) {
   const root = host.attachShadow({ mode: "open" });
   root.append(/** @type {HTMLTemplateElement} */ (host.querySelector("template")).content);
   host.dataset.theme = document.documentElement.dataset.theme;
-  const picture = /** @type {HTMLInputElement} */ (root.querySelector("[type=file]"));
+  /** The files that were dropped on the page. @type {DataTransfer} */
+  const dropped = new DataTransfer();
   /** @type {HTMLElement[]} */
   let clicks = [];
+
+  const announce = () => {
+    const names = new Set(clicks.map((one) => (one.ariaLabel ?? one.textContent ?? "").trim().toLowerCase().replace(/ s(\d)/, " S$1")));
+    const prompt = root.querySelector(".caption strong");
+    prompt?.setAttribute("aria-live", "polite");
+    prompt?.replaceChildren(`Loading… Then: ${[...names, ...(dropped.files.length > 0 ? ["add a file"] : [])].join(", ")}.`);
+  };
 
   /** @param {HTMLElement} control */
   const keep = (control) => {
@@ -36,10 +44,7 @@ export function showPlaceholder(host) {
     const isRepeated = others.includes(control) && !control.matches(".board-add, .board-count *");
     clicks = isRepeated ? others : [...others, control];
     root.querySelectorAll("[data-for]").forEach((one) => one.classList.toggle("kept", clicks.some((click) => click === one)));
-    const names = new Set(clicks.map((one) => (one.ariaLabel ?? one.textContent ?? "").toLowerCase().replace(/ s(\d)/, " S$1")));
-    const prompt = root.querySelector(".caption strong");
-    prompt?.setAttribute("aria-live", "polite");
-    prompt?.replaceChildren(`Loading… Then: ${[...names].join(", ")}.`);
+    announce();
   };
 
   root.addEventListener("click", ({ target }) => {
@@ -48,12 +53,11 @@ export function showPlaceholder(host) {
       keep(button);
     }
   });
-  picture.addEventListener("change", () => keep(picture));
   host.addEventListener("dragover", (event) => event.preventDefault());
   host.addEventListener("drop", (event) => {
     event.preventDefault();
-    picture.files = event.dataTransfer?.files ?? null;
-    keep(picture);
+    [...(event.dataTransfer?.files ?? [])].forEach((file) => dropped.items.add(file));
+    announce();
   });
 
   return {
@@ -73,14 +77,14 @@ export function showPlaceholder(host) {
       if (focused instanceof HTMLElement) {
         twinOf(page, focused)?.focus();
       }
-      for (const control of location.hash === "" ? clicks : []) {
-        const twin = twinOf(page, control);
-        if (twin instanceof HTMLInputElement) {
-          twin.files = picture.files;
-          twin.dispatchEvent(new Event("change", { bubbles: true }));
-        } else {
-          twin?.click();
-        }
+      if (location.hash !== "") {
+        return;
+      }
+      if (dropped.files.length > 0) {
+        page.querySelector(".board")?.dispatchEvent(new DragEvent("drop", { dataTransfer: dropped, bubbles: true, composed: true, cancelable: true }));
+      }
+      for (const control of clicks) {
+        twinOf(page, control)?.click();
         await nextFrame();
       }
     },

@@ -57,7 +57,7 @@ async function takeGuide(browser, page) {
     }
   };
   await browser.evaluate(speedUp);
-  await page.says(byId("suggestion"), /^Kill S1/);
+  await page.says(byId("caption"), /^Kill S1/);
   await browser.evaluate(watchLayout);
   await page.click(byId("button-S1"));
   await page.hasSaid(/^draft.txt is lost/);
@@ -65,7 +65,6 @@ async function takeGuide(browser, page) {
   await page.says(byId("suggestion"), /Now replace S1/);
   await page.says(byId("server-S2"), /primary/);
   assert.equal(await browser.evaluate(underlineOf, ".term"), "underline dotted");
-  assert.equal(await browser.evaluate(underlineOf, ".board-name b"), "underline dotted");
   await page.click(byId("write"));
   await page.click(byId("file-write"));
   await page.says(byId("tally-todo.txt"), /2 copies/);

@@ -55,7 +55,7 @@ test("a new cluster starts empty, shows its files and survives a reload", () => 
   const crash = await lab.page.getByTestId("action-crash").elementHandle();
   await lab.locate(".board-server[data-role=leader]");
   await crash.click();
-  await lab.expectText("caption", "S1 is gone, and so is its disk. S2 has crashed.");
+  await lab.expectText("caption", "S2 has crashed, but its disk is intact.");
   await lab.locate(".board-server[data-role=leader]");
   await lab.assertAccessible();
 

@@ -9,7 +9,7 @@ import { says } from "./simple.mjs";
 test("at 400 % a lesson keeps its table, whose cells the arrow keys reach", () =>
   withLab({ width: 320, height: 256, mobile: false }, "#/course/redundancy", async ({ page }) => {
     const grid = page.getByRole("grid");
-    assert.ok((await grid.boundingBox()).height >= 150);
+    assert.ok((await page.getByTestId("stage").boundingBox()).height >= 150);
     await grid.locator("[tabindex='0']").focus();
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Home");

@@ -45,7 +45,7 @@ test("the grid is one Tab stop with arrow keys, and a definition stays until it 
   const page = await open();
   await page.getByTestId("guide-skip").focus();
   const way = [
-    ["Tab", "button-S1"], ["ArrowDown", "copy-S1-notes.txt"], ["ArrowDown", "copy-S1-draft.txt"], ["End", "copy-S3-draft.txt"],
+    ["Tab", "write"], ["Tab", "button-S1"], ["ArrowDown", "copy-S1-notes.txt"], ["ArrowDown", "copy-S1-draft.txt"], ["End", "copy-S3-draft.txt"],
     ["Tab", "add"], ["Shift+Tab", "copy-S3-draft.txt"], ["Home", "file-draft.txt"], ["ArrowUp", "file-notes.txt"], ["Control+Home", "button-S1"],
   ];
   for (const [key, id] of way) {
@@ -82,7 +82,7 @@ test("on a phone, servers are crashed, cut off and removed by touch, and nothing
   const page = await open({ width: 390, height: 664, hasTouch: true });
   await page.getByTestId("guide-skip").tap();
   const places = () =>
-    page.locator(".board-server, .board-file, .controls button").evaluateAll((parts) => parts.map((part) => JSON.stringify(part.getBoundingClientRect())));
+    page.locator(".board-server, .board-file, .run-bar button").evaluateAll((parts) => parts.map((part) => JSON.stringify(part.getBoundingClientRect())));
   const before = await places();
   for (const [fault, cure] of [["Crash", "Restart S1"], ["Cut off", "Restore the links"]]) {
     await page.getByTestId("menu-S1").tap();

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
-import { arrowTo, assertAccessible, hasSaid, misplaced, navigate, sample, says, speedUp, tabTo } from "./simple.mjs";
+import { arrowTo, assertAccessible, chooseFile, hasSaid, misplaced, navigate, sample, says, speedUp, tabTo } from "./simple.mjs";
 
 const files = folder(dist);
 const requested = [];
@@ -44,10 +44,10 @@ const dropPicture = (page, side) =>
 test("following the caption by mouse shows loss, survival, failover and repair", async () => {
   requested.length = 0;
   const page = await open();
-  const [caption, suggestion] = [page.getByTestId("caption"), page.getByTestId("suggestion")];
+  const caption = page.getByTestId("caption");
   await speedUp(page);
   await assertAccessible(page);
-  await says(suggestion, /^Kill S1/);
+  await says(caption, /^Kill S1/);
   await page.getByTestId("button-S1").click();
   await hasSaid(caption, /^draft.txt is lost/);
   await says(page.getByTestId("tally-notes.txt"), /^2 copies survive$/);
@@ -122,13 +122,12 @@ test("by keyboard everything can be killed, and the caption then offers a way ba
   const page = await open();
   await speedUp(page);
   await page.getByTestId("guide-skip").press("Enter");
-  for (const server of ["S1", "S2", "S3"]) {
+  for (const [server, outcome] of [["S1", /^draft.txt is lost/], ["S2", /S2 is gone/], ["S3", /^notes.txt is lost/]]) {
     await arrowTo(page, `button-${server}`);
     await page.keyboard.press("Enter");
-    await hasSaid(page.getByTestId("caption"), new RegExp(`^${server} is gone`));
+    await hasSaid(page.getByTestId("caption"), outcome);
   }
-  await hasSaid(page.getByTestId("caption"), /notes.txt and draft.txt are lost/);
-  await says(page.getByTestId("suggestion"), /^S3 had the only copy of notes.txt/);
+  await says(page.getByTestId("suggestion"), /^S3 had its only copy/);
   await tabTo(page, "undo");
   await page.keyboard.press("Space");
   await says(page.getByTestId("server-S3"), /Kill/);
@@ -137,7 +136,7 @@ test("by keyboard everything can be killed, and the caption then offers a way ba
   await says(page.getByTestId("server-S1"), /primary/);
   await tabTo(page, "replay");
   await page.keyboard.press("Enter");
-  await says(page.getByTestId("suggestion"), /^Kill S1/);
+  await says(page.getByTestId("caption"), /^Kill S1/);
   await close(page);
 });
 
@@ -222,9 +221,9 @@ test("the form says when a name exists and keeps its text after Escape, and a lo
 
 test("a file that is too big is refused with the limit", async () => {
   const page = await open();
-  await page.getByTestId("picture").setInputFiles({ name: "<b>.zip", mimeType: "application/zip", buffer: Buffer.alloc(5 << 20) });
+  await chooseFile(page, { name: "<b>.zip", mimeType: "application/zip", buffer: Buffer.alloc(5 << 20) });
   await says(page.getByTestId("notice"), /^<b>.zip .*4 Mi?B/);
-  await page.getByTestId("picture").setInputFiles({ name: "cat.png", mimeType: "image/png", buffer: Buffer.alloc(2 << 20) });
+  await chooseFile(page, { name: "cat.png", mimeType: "image/png", buffer: Buffer.alloc(2 << 20) });
   await says(page.getByTestId("notice"), /^cat.png is damaged, or in a format/);
   await close(page);
 });
@@ -267,7 +266,7 @@ test("the gallery has a thumbnail for each example, and incidents name their sou
   await page.goBack();
   await page.locator("[data-testid=example-github-2018]:focus").waitFor();
   await page.goBack();
-  await says(page.getByTestId("suggestion"), /^Kill S1: which files/);
+  await says(page.getByTestId("caption"), /^Kill S1\. Which files/);
   await page.goto(`${address}#/example/chian`);
   await says(page.getByRole("alert"), /There is no scenario .chian.\. Did you mean .chain/);
   await close(page);
@@ -296,13 +295,13 @@ test("older addresses open the lab, a reload stays there, and Back returns to th
   await page.evaluate(() => void (location.hash = "#/course"));
   await page.getByTestId("course").and(page.locator("#app *")).waitFor();
   await page.goBack();
-  await page.getByTestId("suggestion").waitFor();
+  await page.getByTestId("caption").waitFor();
 
   await page.getByTestId("open-lab").click();
   await isLab();
   const link = new URL(page.url()).hash;
   await page.getByTestId("front-page").click();
-  await page.getByTestId("suggestion").waitFor();
+  await page.getByTestId("caption").waitFor();
   await page.goto(address + link);
   await isLab();
   // The lab takes the link out of the address when another scenario is chosen.

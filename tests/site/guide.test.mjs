@@ -63,8 +63,8 @@ for (const [device, size, press] of [["touch", PHONE, tap], ["keyboard", FRAME, 
     await accept(/^Restore notes.txt/);
     await reach(6);
     await accept(/^Try every pair/);
-    await says(page.getByTestId("caption"), /^Killing S2 and S\d would lose draft.txt/);
-    await says(page.getByTestId("tally-draft.txt"), /^would be lost$/);
+    await says(page.getByTestId("caption"), /^Without S2 and S\d, draft.txt would need a restore/);
+    await says(page.getByTestId("tally-draft.txt"), /^would need a restore$/);
     await press(page, "more-draft.txt");
     await says(page.getByTestId("tally-draft.txt"), /^\W*3 copies/);
     await accept(/^Try every pair/);
@@ -121,13 +121,12 @@ test("a crowded phone shows whole lines, every menu, and separate labels", async
   await write(page, "b.txt", "Remember to call the plumber");
   for (let servers = 4; servers <= 8; servers++) {
     await tap(page, "add");
-    const sign = await page.getByTestId(`menu-S${servers}`).evaluate((menu) => getComputedStyle(menu, "::before").content);
-    assert.equal(sign, '"⋯"');
+    assert.ok(await page.getByTestId(`menu-S${servers}`).locator(".icon").isVisible());
     assert.deepEqual(await page.locator("#front .board-cell > b").evaluateAll(sliced), [], `${servers} servers`);
   }
   await tap(page, "button-S1");
   const notes = page.locator("#front .board-notes");
-  const successor = await notes.getByText("took over").boundingBox();
+  const successor = await notes.getByText("new primary", { exact: true }).boundingBox();
   const old = await notes.getByText("was the primary").boundingBox();
   assert.ok(old.x + old.width + 2 <= successor.x, "the labels are apart");
   await close(page);

@@ -61,7 +61,7 @@ test("it works without a network after a visit, and follows an update at once", 
   await within(window)("exercise").waitFor();
   // And the front page.
   await window.goto(`${site.origin}/some/path/`);
-  await within(window)("suggestion").waitFor();
+  await within(window)("caption").waitFor();
   await window.goto(`${site.origin}/some/path/nines/`);
   await window.getByTestId("sentence").getByText(/\d+ nines/).first().waitFor();
   await window.context().close();

@@ -13,7 +13,7 @@ test("a typed file reaches each copy, and after a failure it is read back, edite
   const page = await visit(site.origin, { width: 1366, height: 768 });
   const [copy, caption] = [page.getByTestId("copy-S2-my list.txt"), page.getByTestId("caption")];
   await speedUp(page);
-  await says(page.getByTestId("suggestion"), /^Kill S1/);
+  await says(caption, /^Kill S1/);
   await page.getByTestId("write").click();
   await page.getByTestId("file-name").fill("  ");
   await page.getByTestId("file-write").click();

@@ -34,7 +34,7 @@ async function waitingPage(prepare) {
 const picture = (host) =>
   host.evaluate((element) =>
     globalThis.probe.settled(() =>
-      [...element.shadowRoot.querySelectorAll(".board-server, .board-client, .board-file, .board-cell, .board-warnings, .caption, .actions > *, .play, .open")].map((part) => {
+      [...element.shadowRoot.querySelectorAll(".board-server, .board-client, .board-file, .board-cell, .board-warnings, .caption, .board-extension button, .board-lanes rect, .play, .open")].map((part) => {
         const { x, y, width, height } = part.getBoundingClientRect();
         return { text: part.textContent.replaceAll(/\s/g, ""), box: [x, y, width, height] };
       }),

@@ -245,7 +245,7 @@ const VIEWS = {
   website: "#front [data-testid=visitors-page]",
   lab: "#app [data-testid=seek]",
   "lab's table": "#app [data-testid=table]",
-  "lab's stage": "#app [data-testid=stage]:not([role=grid])",
+  "lab's stage": "#app [data-testid=stage]:not(.board)",
   "space-time diagram": "#app [data-testid=spacetime]",
   map: "#app [data-testid=course]",
   exercise: "#app [data-testid=exercise]",

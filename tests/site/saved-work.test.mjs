@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
-import { assertAccessible, misplaced, says, speedUp } from "./simple.mjs";
+import { assertAccessible, chooseFile, misplaced, says, speedUp } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 
@@ -21,7 +21,7 @@ async function close(page) {
 }
 
 async function upload(page, name, bytes) {
-  await page.getByTestId("picture").setInputFiles({ name, mimeType: "application/zip", buffer: randomBytes(bytes) });
+  await chooseFile(page, { name, mimeType: "application/zip", buffer: randomBytes(bytes) });
   await page.getByTestId(`file-${name}`).waitFor();
 }
 

@@ -43,7 +43,7 @@ export function misplaced(host) {
   return host.evaluate(async (element) => {
     await globalThis.probe.settled();
     const frame = element.getBoundingClientRect();
-    const selector = ".server, .board-server, .board-add, .client, .caption [data-testid], .controls :is(button, select, .button, .timeline), .toolbar :is(h1, button, a)";
+    const selector = ".server, .board-server, .board-extension button, .board-client, .client, .caption [data-testid], :is(.controls, .run-bar) :is(button, select, .button, .timeline), .toolbar :is(h1, button, a)";
     const parts = [...element.shadowRoot.querySelectorAll(selector)].filter((part) => part.getClientRects().length > 0);
     const name = (part) => part.dataset.testid ?? part.className;
     const isInside = (box, outer) =>
@@ -115,4 +115,11 @@ export async function arrowTo(page, id) {
 export async function speedUp(page) {
   await page.getByTestId("speed").selectOption("Fast", { force: true });
   await page.locator("#placeholder").waitFor({ state: "detached" });
+}
+
+/** Stores a file from the computer on the front page, through the dialog for a new file. */
+export async function chooseFile(page, file) {
+  await page.getByTestId("write").click();
+  await page.getByTestId("picture").setInputFiles(file);
+  await page.getByTestId("picture").waitFor({ state: "detached" });
 }

@@ -45,7 +45,7 @@ test("a saved picture of the website has its visitors", async () => {
   await says(page.getByTestId("visitors-page"), /Meet at 7/);
   await page.getByTestId("share").click();
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("save-svg").click()]);
-  assert.match(readFileSync(await download.path(), "utf8"), /visitors see/);
+  assert.match(readFileSync(await download.path(), "utf8"), /Visitors see/);
   await close(page);
 });
 
@@ -65,7 +65,7 @@ test("the front page gets a website, whose settings, visitors and marks survive 
   await says(page.getByTestId("traffic"), /many/);
   assert.equal(await page.getByTestId("waits-for-acks").getAttribute("aria-checked"), "false");
   await until(async () => (await page.getByText("no spare capacity").count()) >= 2, "both instances are marked");
-  await until(async () => (await page.locator(".board-calls i").count()) > 0, "calls travel");
+  await until(async () => Boolean(await page.locator(".board-calls .is-call").getAttribute("d")), "calls travel");
   await close(page);
 });
 

@@ -46,5 +46,6 @@ pub mod shard;
 pub mod size;
 pub mod snippet;
 mod sprites;
+pub mod style;
 pub mod view;
 pub mod words;

@@ -6,6 +6,7 @@ use replicarium_course::progress::{Draft, Learner, Progress, StoredProgress};
 use replicarium_course::{BUILT_IN, Exercise, Submission, grade};
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session};
+use replicarium_table::opening::finish;
 
 use super::library::{add_caption, captions, killed};
 use crate::demo::draft;
@@ -112,7 +113,7 @@ fn the_captions_in_a_released_browser_survive_a_rewording() {
     let mut shown = Vec::new();
     for text in library.0.values() {
         let link = draft::Draft::from_json(text).unwrap().link.unwrap();
-        let run = source::finish(Opening::of_link(&link).unwrap()).unwrap();
+        let run = finish(Opening::of_link(&link).unwrap()).unwrap();
         let is_built_in = run.scenario().is_built_in();
         let identity = if is_built_in { in_other_release(run.scenario()).1 } else { Identity::of(run.scenario()) };
         shown.extend(captions(&library, &run, &identity));

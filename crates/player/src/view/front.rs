@@ -8,6 +8,7 @@ use replicarium_scenario::Scenario;
 use replicarium_table::opening::NOT_LOADED;
 use replicarium_table::origin;
 use wasm_bindgen::JsCast as _;
+use replicarium_stage::style::Icon;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
 
@@ -244,7 +245,7 @@ impl Component for Front {
                         if self.example().is_none() && !address::is_route(&self.fragment) {
                             <button type="button" class="add-caption" data-testid="caption-open" onclick={share(Page::Caption)}>{ Page::Caption.title() }</button>
                         }
-                        <button type="button" class="share" data-testid="share" onclick={share(Page::Share)}>{ "Share" }</button>
+                        <button type="button" class="share" data-testid="share" onclick={share(Page::Share)}>{ Icon::Share.draw() }{ "Share" }</button>
                     }
                     <LabLink run={self.run.clone()} site={None::<String>} {warn} {ask}>{ "Open the lab" }</LabLink>
                 </section>

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use replicarium_stage::{history, view};
+use replicarium_stage::{history, style, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
@@ -21,7 +21,8 @@ thread_local! {
 
 fn text(stage: &str, other_views: &str) -> String {
     let [player, front, free_play, last] = FIRST;
-    [player, view::SHARED_STYLES, stage, front, replicarium_table::view::STYLES, free_play, other_views, last].concat()
+    let table = replicarium_table::view::STYLES;
+    [style::STYLES, player, view::SHARED_STYLES, stage, front, table, free_play, other_views, last].concat()
 }
 
 /// Makes a part bring the styles of the stage and of the dialogs.

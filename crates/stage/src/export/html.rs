@@ -10,6 +10,7 @@ use super::lines::visible_lines;
 use super::{Drawing, Surroundings, computed, escaped, paint, style_of, svg};
 use crate::geometry::Rect;
 use crate::shapes::colour_of;
+use crate::style::typeface;
 
 /// The stage and its surroundings as a drawing. The SVG elements of `messages` pass behind the cards.
 #[must_use]
@@ -48,10 +49,11 @@ fn as_laid_out(stage: &Element, messages: &str, surroundings: &Surroundings<'_>)
     write!(writer.layers[1], r#"<g transform="translate({x:.1} {y:.1})">{messages}</g>"#).ok()?;
     let (width, height) = (frame.width.round(), frame.height.round());
     let ground = painted("fill", &colour_of(stage, "--ground, var(--paper)")?);
+    let content = writer.layers.concat();
+    let typeface = typeface::embedded_for(&content);
     let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\" viewBox=\"0 0 {width:.0} {height:.0}\">\
-         <rect width=\"100%\" height=\"100%\" {ground}/>{}</svg>\n",
-        writer.layers.concat()
+         {typeface}<rect width=\"100%\" height=\"100%\" {ground}/>{content}</svg>\n"
     );
     Some(Drawing { svg, width, height })
 }

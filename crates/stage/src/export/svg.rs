@@ -29,7 +29,7 @@ const STYLES: [(&str, &str); 14] = [
 const OF_TEXT: [&str; 7] =
     ["font-family", "font-size", "font-weight", "font-style", "letter-spacing", "text-anchor", "dominant-baseline"];
 /// The attributes to keep. All others only matter to the page.
-const DRAWN: [&str; 31] = [
+const DRAWN: [&str; 32] = [
     "x",
     "y",
     "x1",
@@ -61,6 +61,7 @@ const DRAWN: [&str; 31] = [
     "lengthAdjust",
     "preserveAspectRatio",
     "fill-rule",
+    "overflow",
 ];
 
 /// Appends what is inside an SVG element. It writes text, because a content security policy forbids styling a clone.

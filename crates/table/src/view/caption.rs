@@ -5,12 +5,23 @@ use yew::prelude::*;
 use super::verbatim::verbatim;
 use crate::caption::{Caption, Tone};
 
+/// A caption whose first sentence is a line of its own.
+pub fn lines(caption: &Caption, draw: impl Fn(&str) -> Html) -> Html {
+    let rest = caption.rest();
+    html! {
+        <>
+            <span class="caption-headline">{ parts_with(&caption.headline(), &draw) }</span>
+            if !rest.parts.is_empty() { { " " }{ parts_with(&rest, &draw) } }
+        </>
+    }
+}
+
 /// The parts of a caption.
 pub fn parts(caption: &Caption) -> Html {
     parts_with(caption, verbatim)
 }
 
-pub fn parts_with(caption: &Caption, draw: impl Fn(&str) -> Html) -> Html {
+fn parts_with(caption: &Caption, draw: impl Fn(&str) -> Html) -> Html {
     let part = |(tone, text): &(Tone, String)| match tone {
         Tone::Plain => draw(text),
         Tone::Strong => html! { <b>{ draw(text) }</b> },

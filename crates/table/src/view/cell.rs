@@ -2,6 +2,7 @@
 
 use replicarium_engine::text::visible;
 use replicarium_engine::world::Command;
+use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use super::contents::preview;
@@ -17,8 +18,8 @@ struct Face {
 }
 
 impl Face {
-    fn empty(class: &'static str, spoken: &str) -> Self {
-        Self { class, content: html! { <span class="unseen">{ verbatim(spoken) }</span> } }
+    fn empty() -> Self {
+        Self { class: "is-empty", content: spoken("no copy") }
     }
 
     fn of(row: &FileRow, class: &'static str, content: Option<Html>, remark: Option<Html>) -> Self {
@@ -31,6 +32,10 @@ impl Face {
         };
         Self { class, content }
     }
+}
+
+fn spoken(text: &str) -> Html {
+    html! { <span class="unseen">{ verbatim(text) }</span> }
 }
 
 /// On a phone, the cells are apart from their rows' names.
@@ -68,9 +73,10 @@ fn face(props: &Props, cell: &Cell) -> Face {
         |class, note| Face::of(row, class, None, remark(props, cell, &[Some(note)]).map(|remark| remark.draw(props)));
     match state {
         CellState::Free if request.is_some() => {
-            Face::empty("is-free", &format!("Copy {} to {}", visible(&row.name), names.label(*server)))
+            let label = format!("Copy {} to {}", visible(&row.name), names.label(*server));
+            Face { class: "is-free", content: html! { <>{ Icon::Plus.draw() }{ spoken(&label) }</> } }
         }
-        CellState::Empty | CellState::Free => Face::empty("is-empty", "no copy"),
+        CellState::Empty | CellState::Free => Face::empty(),
         CellState::Coming => without_copy("is-coming", "on its way…"),
         CellState::Deleted => without_copy("is-deleted", "✗ deleted"),
         CellState::Missing => without_copy("is-gone", "missing"),
@@ -87,10 +93,10 @@ fn face(props: &Props, cell: &Cell) -> Face {
             let remark = remark(props, cell, &[label.as_deref().filter(|_| text.is_some()), flaw.map(flaw_label)]);
             // A screen reader gets the remark first. Otherwise a file's text would sound like the copy's state.
             let notes = remark.iter().flat_map(|remark| remark.badge.into_iter().chain([remark.text.as_str()]));
-            let spoken: Vec<&str> = notes.filter(|note| !note.is_empty()).chain(["contents: "]).collect();
+            let words: Vec<&str> = notes.filter(|note| !note.is_empty()).chain(["contents: "]).collect();
             let content = html! {
                 <>
-                    <span class="unseen">{ spoken.join(", ") }</span>
+                    <span class="unseen">{ words.join(", ") }</span>
                     { cell_name(row) }{ content }
                     if let Some(remark) = &remark { <small class="board-remark" aria-hidden="true">{ remark.draw(props) }</small> }
                 </>
@@ -144,7 +150,7 @@ fn read_only(class: Classes, id: Option<String>, content: Html) -> Html {
 
 pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .. }: &Props) -> Html {
     let Face { class, content } = match &row.backup {
-        None => Face::empty("is-empty", "no copy"),
+        None => Face::empty(),
         Some(kept) => Face::of(
             row,
             if *is_being_backed_up { "is-coming" } else { "is-fresh" },

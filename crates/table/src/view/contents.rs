@@ -35,11 +35,11 @@ pub(super) fn chip(payload: &Payload, recent: &[Content]) -> Html {
     match payload {
         Payload::Content(content) => html! { <span class="board-chip">{ preview(content, recent) }</span> },
         Payload::Deletion => html! { <span class="board-chip is-deletion"><b>{ "✗ delete" }</b></span> },
-        Payload::Ack => word("board-ack is-filled", "✓ ack"),
-        Payload::Ok => word("board-ack is-filled", "✓ ok"),
+        Payload::Ack => word("board-ack is-filled", "ack"),
+        Payload::Ok => word("board-ack is-filled", "ok"),
         Payload::Role(role) => word("board-badge", role),
         Payload::Other("") => mark(payload),
-        Payload::Other(name) => word("board-word", name),
+        Payload::Other(name) => word("board-chip", name),
     }
 }
 

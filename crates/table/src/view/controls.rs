@@ -28,7 +28,8 @@ pub struct OfferedButton {
 #[derive(Clone, Copy)]
 pub struct ServiceViews {
     pub(super) rows: fn(&Table, Controls<'_>) -> Html,
-    pub(super) visitors: fn(&Table, Controls<'_>) -> Html,
+    pub(super) visitors: fn(&Table, Controls<'_>) -> Option<Html>,
+    pub(super) settings: fn(&Table, &Callback<Request>) -> Html,
 }
 
 /// By default, a table can only be read.
@@ -40,8 +41,10 @@ pub struct Controls<'a> {
     pub offered: &'a [OfferedButton],
     pub is_locked: Option<&'a Callback<Command, bool>>,
     pub services: Option<ServiceViews>,
+    /// Opens the form for a new file.
+    pub write: Option<&'a Callback<MouseEvent>>,
+    pub adds_backup: bool,
     pub adds_website: bool,
-    pub sets_write_rules: bool,
 }
 
 impl Controls<'_> {

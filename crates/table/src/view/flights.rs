@@ -3,18 +3,19 @@
 use replicarium_engine::sim::Time;
 use replicarium_stage::geometry::Point;
 use replicarium_stage::progress;
+use replicarium_stage::style::Icon;
 use replicarium_stage::view::placed;
 use web_sys::{DomRect, Element};
 use yew::prelude::*;
 
+use super::calls;
 use super::contents::{chip, hue, mark};
 use super::focus_grid::all;
 use super::label::{Label, stack};
-use super::lanes::{Lane, across, column};
+use super::lanes::{Lane, across, between, column};
 use super::media::prefers_reduced_motion;
 use crate::Table;
 use crate::grid::Grid;
-use crate::payload::Payload;
 use crate::time::milliseconds;
 use crate::transfer::{Place, Transfer};
 
@@ -23,13 +24,10 @@ const DEPARTURE: f64 = 0.15;
 const LANDING: f64 = 0.25;
 /// With reduced motion, a transfer rests this far along its way.
 const RESTING_SHARE: f64 = 0.55;
-/// The height of a lifted badge, as a share of the lanes from their top. `traffic.css` has the same.
-const LIFTED: f64 = 0.4;
 
 pub fn draw(table: &Table) -> Html {
     let flight = |transfer: &Transfer| {
         let Transfer { from, to, payload, .. } = transfer;
-        let has_label = table.has_labels() || transfer.is_badge();
         let is_leftward = column(&table.grid, *to) < column(&table.grid, *from);
         let class = classes!(
             transfer.file.map(hue),
@@ -38,30 +36,35 @@ pub fn draw(table: &Table) -> Html {
         );
         let recent = transfer.file.map(|file| table.grid.recent(file)).unwrap_or_default();
         let arrow = if transfer.is_doomed {
-            "✗"
+            Icon::X
         } else if is_leftward {
-            "←"
+            Icon::ArrowLeft
         } else {
-            "→"
+            Icon::ArrowRight
         };
-        html! { <div {class}>if has_label { { chip(payload, recent) }<small class="board-arrow">{ arrow }</small> } else { { mark(payload) } }</div> }
+        let content = if transfer.is_badge() {
+            chip(payload, recent)
+        } else if table.has_labels() {
+            html! { <span class="board-message">{ chip(payload, recent) }{ arrow.draw() }</span> }
+        } else {
+            mark(payload)
+        };
+        html! { <div {class}>{ content }</div> }
     };
-    let dot = |dot: &Transfer| html! { <i class={classes!((dot.payload == Payload::Ok).then_some("is-answer"), dot.is_doomed.then_some("is-doomed"))} /> };
-    html! {
-        <>
-            <div class="board-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div>
-            if table.monitor.is_some() { <div class="board-calls" aria-hidden="true">{ for table.dots().iter().map(dot) }</div> }
-        </>
-    }
+    html! { <div class="board-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div> }
 }
 
 /// Moves the transfers to where they are now. This runs in every frame, so it bypasses Yew.
 pub fn move_all(sheet: &Element, table: &Table, now: Time) {
     // A story's strip of requests stands above the table.
     progress::advance(&sheet.closest(".player").ok().flatten().unwrap_or_else(|| sheet.clone()), now);
-    if table.transfers.is_empty() && table.dots().is_empty() {
-        return;
+    if !table.transfers.is_empty() {
+        move_messages(sheet, table, now);
     }
+    calls::paint(sheet, table, now);
+}
+
+fn move_messages(sheet: &Element, table: &Table, now: Time) {
     let Some(layout) = Layout::of(sheet, &table.grid) else { return };
     let is_still = prefers_reduced_motion();
     let elements = all(sheet, ".board-messages > *");
@@ -69,10 +72,8 @@ pub fn move_all(sheet: &Element, table: &Table, now: Time) {
     let label = |(element, transfer): (&Element, &Transfer)| {
         let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { flown_share(transfer, now) });
         let mut label = Label { centre, ..Label::of(element) };
-        layout.pass_acks(&mut label, transfer);
         label.keep_within(&layout.sheet);
-        // It must not cover the client, which stands before the lanes.
-        label.centre.x = label.centre.x.max(layout.lanes.left() + label.width / 2.0);
+        label.pass_beside(&layout.client);
         label
     };
     let mut labels: Vec<Label> = elements.iter().zip(&table.transfers).map(label).collect();
@@ -80,16 +81,14 @@ pub fn move_all(sheet: &Element, table: &Table, now: Time) {
         stack(&mut labels);
     }
     // Percentages stay right in a scaled slide, and nearly so when a paused table is resized.
-    let dots = all(sheet, ".board-calls > *");
-    let of_dots = dots.iter().zip(table.dots().iter().map(|dot| layout.position(dot, flown_share(dot, now))));
-    for (element, centre) in elements.iter().zip(labels.iter().map(|label| label.centre)).chain(of_dots) {
+    for (element, Label { centre, .. }) in elements.iter().zip(labels) {
         let x = 100.0 * (centre.x - layout.sheet.left()) / layout.sheet.width();
         let y = 100.0 * (centre.y - layout.sheet.top()) / layout.sheet.height();
         placed::set(element, "inset", &format!("{y:.2}% auto auto {x:.2}%"));
     }
 }
 
-fn flown_share(transfer: &Transfer, now: Time) -> f64 {
+pub(super) fn flown_share(transfer: &Transfer, now: Time) -> f64 {
     let flown = milliseconds(transfer.lost.unwrap_or(now).min(now).since(transfer.sent));
     (flown / milliseconds(transfer.arrives.since(transfer.sent)).max(0.001)).min(1.0)
 }
@@ -105,11 +104,7 @@ struct Layout<'a> {
     /// One cell of each row.
     cells: Vec<Element>,
     roles: Vec<Element>,
-    ack_panels: Vec<Label>,
-}
-
-fn between(from: Point, to: Point, share: f64) -> Point {
-    Point { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }
+    client: Label,
 }
 
 impl<'a> Layout<'a> {
@@ -119,11 +114,11 @@ impl<'a> Layout<'a> {
             grid,
             sheet: sheet.get_bounding_client_rect(),
             lanes: part(".board-lanes")?,
-            rows_top: part(".board-top")?.bottom(),
+            rows_top: part(".board-head")?.bottom(),
             rows_bottom: sheet.parent_element()?.get_bounding_client_rect().bottom(),
             cells: all(sheet, ":not(.board-service) > .board-file + .board-place"),
             roles: all(sheet, ".board-role"),
-            ack_panels: all(sheet, ".board-acks").iter().map(Label::of).collect(),
+            client: Label::of(&sheet.query_selector(".board-client").ok()??),
         })
     }
 
@@ -138,17 +133,9 @@ impl<'a> Layout<'a> {
         Some(Point { x: self.middle(place)?, y })
     }
 
-    /// What a primary sends passes beside its acks, on the receiver's side.
-    fn pass_acks(&self, label: &mut Label, transfer: &Transfer) {
-        let Some(sender) = self.middle(transfer.from).filter(|_| transfer.payload != Payload::Ack) else { return };
-        if let Some(panel) = self.ack_panels.iter().find(|panel| panel.spans(sender)) {
-            label.pass_beside(panel, self.middle(transfer.to) > Some(sender));
-        }
-    }
-
-    /// The badge comes from above the old primary, which hands nothing over.
+    /// The badge comes from above the new primary, because the old one hands nothing over.
     fn badge(&self, transfer: &Transfer, share: f64) -> Option<Point> {
-        let start = Point { x: self.middle(transfer.from)?, y: self.lanes.top() + LIFTED * self.lanes.height() };
+        let start = Point { x: self.middle(transfer.to)?, y: self.lanes.top() + self.lanes.height() / 3.0 };
         let mut end = Label::of(self.roles.get(column(self.grid, transfer.to)?)?).centre;
         if self.grid.has_roles_in_cells()
             && let Some(row) = self.grid.shown_rows().position(|row| transfer.brings_badge_of(row))

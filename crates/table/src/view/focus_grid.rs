@@ -5,8 +5,9 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-const TAB_STOP: &str = "[tabindex='0']";
-const FOCUSABLE: &str = "[tabindex]";
+const GRID: &str = "[role=grid]";
+const TAB_STOP: &str = "[role=grid] [tabindex='0']";
+const FOCUSABLE: &str = "[role=grid] [tabindex]";
 const CELLS: &str = "[role=columnheader], [role=rowheader], [role=gridcell]";
 
 #[derive(PartialEq, Properties)]
@@ -14,17 +15,22 @@ pub(super) struct Props {
     pub(super) class: Classes,
     /// Their relative widths.
     pub(super) columns: Vec<f64>,
+    pub(super) servers: usize,
     pub(super) rows: usize,
-    /// Every button in it has a `tabindex` of -1, and so has each cell without a button.
+    /// Every button in its grid has a `tabindex` of -1, and so has each cell without a button.
     pub(super) children: Html,
 }
 
-pub(super) struct FocusGrid(NodeRef);
+pub(super) struct FocusGrid {
+    node: NodeRef,
+    /// Whether the last change of the columns has added a server.
+    has_grown: bool,
+}
 
 impl FocusGrid {
     /// After a slow render, Yew lets the browser paint before it calls `rendered`. A microtask runs before that paint.
     fn set_size_before_paint(&self, props: &Props) {
-        let node = self.0.clone();
+        let node = self.node.clone();
         let columns = props.columns.clone();
         let rows = props.rows;
         wasm_bindgen_futures::spawn_local(async move {
@@ -40,7 +46,14 @@ impl Component for FocusGrid {
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
-        Self(NodeRef::default())
+        Self { node: NodeRef::default(), has_grown: false }
+    }
+
+    fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
+        if ctx.props().servers != old.servers {
+            self.has_grown = ctx.props().servers > old.servers;
+        }
+        true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
@@ -56,14 +69,14 @@ impl Component for FocusGrid {
             }
         };
         html! {
-            <div ref={&self.0} class={class.clone()} role="grid" aria-label="Files on servers" data-testid="stage" {onfocusin} {onkeydown}>
+            <div ref={&self.node} class={classes!(class.clone(), self.has_grown.then_some("has-grown"))} data-testid="stage" {onfocusin} {onkeydown}>
                 { children.clone() }
             </div>
         }
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        let Some(grid) = self.0.cast() else { return };
+        let Some(grid) = self.node.cast() else { return };
         set_size(&grid, &ctx.props().columns, ctx.props().rows);
         if all(&grid, TAB_STOP).is_empty() {
             all(&grid, FOCUSABLE).first().and_then(make_tab_stop);
@@ -89,7 +102,7 @@ fn focusable(cell: &Element) -> Option<Element> {
 }
 
 fn make_tab_stop(button: &Element) -> Option<()> {
-    let grid = button.parent_element()?.closest(".board").ok()??;
+    let grid = button.parent_element()?.closest(GRID).ok()??;
     for old in all(&grid, TAB_STOP) {
         old.set_attribute("tabindex", "-1").ok()?;
     }
@@ -102,7 +115,7 @@ fn destination(event: &KeyboardEvent) -> Option<Element> {
         return None;
     }
     let button: Element = event.target_dyn_into()?;
-    let grid = button.closest(".board").ok()??;
+    let grid = button.closest(GRID).ok()??;
     let row = button.closest("[role=row]").ok()??;
     let in_column = || {
         let column = all(&row, CELLS).iter().position(|cell| cell.contains(Some(&button))).unwrap_or(0);

@@ -1,5 +1,6 @@
 //! The heads of the columns: the servers with their roles and buttons, and the backup.
 
+use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use super::{BackupRequest, Controls, MEANT};
@@ -22,6 +23,20 @@ pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Html {
     }
 }
 
+/// The trays behind the cells.
+pub(super) fn frames(table: &Table) -> Html {
+    let frame = |column: &Column| {
+        let highlight = column.is_highlighted.then_some("is-highlighted");
+        html! { <div key={column.id.0} class={classes!(column_class(table, column), mark_class(table, column), highlight)} /> }
+    };
+    html! {
+        <div class="board-frames">
+            <>{ for table.grid.columns.iter().map(frame) }</>
+            if table.backup_age.is_some() { <div class="is-backup" /> }
+        </div>
+    }
+}
+
 fn tried_fault(table: &Table, column: &Column) -> Option<&'static str> {
     table.trials.current.as_ref()?.fault_of(column.id)
 }
@@ -30,7 +45,7 @@ fn is_tried(table: &Table, column: &Column) -> bool {
     tried_fault(table, column).is_some()
 }
 
-pub(super) fn column_class(table: &Table, column: &Column) -> Option<&'static str> {
+fn column_class(table: &Table, column: &Column) -> Option<&'static str> {
     match column.state {
         _ if is_tried(table, column) => Some("is-tried"),
         ServerState::Killed => Some("is-killed"),
@@ -41,7 +56,7 @@ pub(super) fn column_class(table: &Table, column: &Column) -> Option<&'static st
     }
 }
 
-pub(super) fn mark_class(table: &Table, column: &Column) -> Option<&'static str> {
+fn mark_class(table: &Table, column: &Column) -> Option<&'static str> {
     table.monitor.as_ref()?.mark(column.id).map(|_| "is-marked")
 }
 
@@ -66,16 +81,17 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let zone = column.zone.map(|zone| format!(", {zone}")).unwrap_or_default();
     let label = format!("{name} {shown_role}{zone}");
     html! {
-        <div key={server.0} class={classes!("board-place", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" aria-label={label} tabindex={button.is_none().then_some("-1")}>
+        <div key={server.0} class={classes!("board-place", "is-server", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" aria-label={label} tabindex={button.is_none().then_some("-1")}>
             <div {class} data-testid={format!("server-{server}")} data-status={status} data-role={role}>
+                if column.state == ServerState::Killed { { Icon::X.draw() } } else { <i class="board-light" /> }
                 <b translate="no">{ name.clone() }</b>
                 <small class={role_class}>{ shown_role }</small>
                 if let Some(zone) = column.zone { <small class="board-zone">{ zone.to_string() }</small> }
                 { button.unwrap_or_else(|| html! { <span class="board-kill" /> }) }
                 if let Some(request) = controls.request {
-                    <button type="button" tabindex="-1" class="board-more" aria-label={format!("More for {name}")} aria-haspopup="dialog"
+                    <button type="button" tabindex="-1" class="board-more is-quiet" aria-label={format!("More for {name}")} aria-haspopup="dialog"
                         data-target={format!("server-{server}")} data-server={server.0.to_string()}
-                        data-testid={format!("menu-{server}")} onclick={request.reform(move |_| Request::OpenMenu(server))} />
+                        data-testid={format!("menu-{server}")} onclick={request.reform(move |_| Request::OpenMenu(server))}>{ Icon::EllipsisVertical.draw() }</button>
                 }
             </div>
         </div>
@@ -112,10 +128,13 @@ fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Optio
     Some(html! {
         <div class="board-place" role="columnheader" aria-label={format!("{name} {state}")}>
             <div class="board-server is-backup" data-testid="backup-column">
+                { Icon::Archive.draw() }
                 <b>{ name }</b>
                 <small class="board-role">{ state.clone() }</small>
                 if let Some(backup) = backup {
                     <button type="button" tabindex="-1" class="board-kill" data-testid="back-up-again" onclick={backup.reform(|_| BackupRequest::Snapshot)}>{ "Back up" }</button>
+                } else {
+                    <span class="board-kill" />
                 }
             </div>
         </div>

@@ -22,20 +22,16 @@ impl Label {
         Self { centre, width: rect.width(), height: rect.height() }
     }
 
-    pub(super) fn spans(&self, x: f64) -> bool {
-        (x - self.centre.x).abs() < self.width / 2.0
-    }
-
     pub(super) fn keep_within(&mut self, frame: &DomRect) {
         self.centre.x = self.centre.x.min(frame.right() - self.width / 2.0).max(frame.left() + self.width / 2.0);
         self.centre.y = self.centre.y.max(frame.top() + self.height / 2.0);
     }
 
-    pub(super) fn pass_beside(&mut self, other: &Self, is_right: bool) {
-        let side = if is_right { 1.0 } else { -1.0 };
-        let overlap = self.width.midpoint(other.width) - side * (self.centre.x - other.centre.x);
-        let share = closeness(self.centre.y - other.centre.y, self.height.midpoint(other.height), 2.0 * self.height);
-        self.centre.x += side * overlap.max(0.0) * share;
+    /// Passes on the right of another box.
+    pub(super) fn pass_beside(&mut self, other: &Self) {
+        let overlap = self.width.midpoint(other.width) - (self.centre.x - other.centre.x);
+        let share = closeness(self.centre.y - other.centre.y, self.height.midpoint(other.height), self.height);
+        self.centre.x += overlap.max(0.0) * share;
     }
 
     fn pass_below(&mut self, other: &Self) {

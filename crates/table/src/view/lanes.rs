@@ -1,21 +1,29 @@
-//! The arcs above the servers. Lengths are percentages of that space, so they need no measuring.
-
-use std::collections::BTreeSet;
+//! Where wires run: the client's lane is on top, and each pair of servers has one below it.
+//!
+//! Lengths are percentages of the space above the servers, so they need no measuring. A lane depends only on its ends,
+//! so it stays in place when other wires come and go.
 
 use replicarium_stage::geometry::Point;
-use yew::prelude::*;
 
-use super::{notes, results};
 use crate::grid::Grid;
 use crate::transfer::Place;
-use crate::{Table, grid};
 
-const CLIENT: Point = Point { x: 0.0, y: 18.0 };
-/// A primary's lanes end this share of a column from its middle, which leaves room for its acks.
-const PRIMARY_OFFSET: f64 = 0.42;
+const CLIENT_LANE: f64 = 20.0;
+const HIGHEST_LANE: f64 = 46.0;
+const LOWEST_LANE: f64 = 76.0;
+const BOTTOM: f64 = 100.0;
+/// Servers that are so many columns apart, or more, share a lane.
+const FARTHEST: usize = 4;
+/// The space is about so many times as wide as it is high.
+const ASPECT: f64 = 6.0;
 
-/// A cubic Bézier curve between two places.
-pub(super) struct Lane([Point; 4]);
+/// The way between two places: up from one, along, and down to the other. The client is at the left edge.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Lane {
+    pub(super) start: Point,
+    pub(super) end: Point,
+    pub(super) y: f64,
+}
 
 fn number(count: usize) -> f64 {
     f64::from(u8::try_from(count).unwrap_or(u8::MAX))
@@ -45,85 +53,56 @@ pub(super) fn column(grid: &Grid, place: Place) -> Option<usize> {
     }
 }
 
-/// Where the lane towards another place meets a column.
-fn foot(grid: &Grid, place: Place, other: Place) -> Option<f64> {
+fn leads(grid: &Grid, place: Place) -> bool {
+    let Place::Server(server) = place else { return false };
+    grid.leads_a_file(server) || grid.files().any(|row| row.primary == Some(server))
+}
+
+/// Where the wire towards another place meets a column. Longer wires are nearer to its middle, so they don't cross shorter ones.
+fn foot(grid: &Grid, place: Place, other: Place) -> Option<Point> {
     let index = column(grid, place)?;
-    let is_primary = matches!(place, Place::Server(server) if grid.leads_a_file(server));
-    let side = if column(grid, other) > Some(index) { 1.0 } else { -1.0 };
-    let offset = if is_primary { side * PRIMARY_OFFSET } else { 0.0 };
-    Some(100.0 * across(grid, place, 0.5 + offset)?)
+    let offset = match column(grid, other) {
+        Some(other) => {
+            let room = number(FARTHEST + 1 - index.abs_diff(other).min(FARTHEST));
+            let distance = if leads(grid, place) { 0.03 + 0.08 * room } else { 0.02 * room };
+            if other > index { distance } else { -distance }
+        }
+        // A replica's middle is for the wire from its primary.
+        None if !leads(grid, place) && grid.columns.iter().any(|column| leads(grid, Place::Server(column.id))) => 0.25,
+        None => 0.0,
+    };
+    Some(Point { x: 100.0 * across(grid, place, 0.5 + offset)?, y: BOTTOM })
+}
+
+/// A longer lane is higher. Those of one length are staggered, since they can overlap.
+fn height(grid: &Grid, one: usize, other: usize) -> f64 {
+    let distance = one.abs_diff(other).clamp(1, FARTHEST);
+    let stagger = if distance < FARTHEST { number(one.min(other) % distance) / number(distance) } else { 0.0 };
+    let levels = grid.width().saturating_sub(2).clamp(1, FARTHEST - 1);
+    LOWEST_LANE - (LOWEST_LANE - HIGHEST_LANE) * (number(distance - 1) + stagger) / number(levels)
+}
+
+pub(super) fn between(from: Point, to: Point, share: f64) -> Point {
+    Point { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }
 }
 
 impl Lane {
     pub(super) fn between(grid: &Grid, from: Place, to: Place) -> Self {
-        let from_client =
-            |x: f64| [CLIENT, Point { x: 0.8 * x, y: CLIENT.y }, Point { x, y: CLIENT.y }, Point { x, y: 100.0 }];
-        Self(match (foot(grid, from, to), foot(grid, to, from)) {
-            (Some(start), Some(end)) => {
-                // A longer lane is higher, so that it passes over the shorter ones.
-                let y = 100.0 - 112.0 * ((end - start).abs() / 50.0).min(1.0).sqrt();
-                let inset = (end - start) / 12.0;
-                [
-                    Point { x: start, y: 100.0 },
-                    Point { x: start + inset, y },
-                    Point { x: end - inset, y },
-                    Point { x: end, y: 100.0 },
-                ]
-            }
-            (None, Some(end)) => from_client(end),
-            (Some(start), None) => {
-                let mut points = from_client(start);
-                points.reverse();
-                points
-            }
-            (None, None) => [CLIENT; 4],
-        })
-    }
-
-    fn path(&self) -> String {
-        let [start, first, second, end] = self.0.map(|Point { x, y }| format!("{x:.1} {y:.1}"));
-        format!("M{start}C{first} {second} {end}")
+        let client = Point { x: 0.0, y: CLIENT_LANE };
+        let y = column(grid, from).zip(column(grid, to)).map_or(CLIENT_LANE, |(one, other)| height(grid, one, other));
+        Self { start: foot(grid, from, to).unwrap_or(client), end: foot(grid, to, from).unwrap_or(client), y }
     }
 
     pub(super) fn at(&self, share: f64) -> Point {
-        let rest = 1.0 - share;
-        let weights = [rest.powi(3), 3.0 * rest * rest * share, 3.0 * rest * share * share, share.powi(3)];
-        let sum =
-            |length: fn(&Point) -> f64| self.0.iter().zip(weights).map(|(point, weight)| length(point) * weight).sum();
-        Point { x: sum(|point| point.x), y: sum(|point| point.y) }
-    }
-}
-
-pub(super) fn draw(table: &Table) -> Html {
-    let Table { grid, transfers, .. } = table;
-    if let Some(trials) = notes::trials(table) {
-        return html! { <div class="board-lanes" aria-hidden="true">{ trials }</div> };
-    }
-    let mut usual = grid.lanes.clone().unwrap_or_else(|| grid.lanes_of_rows());
-    // The wires from the visitors lead only to where their calls go.
-    usual.retain(|ends| !grid.has_traffic() || !ends.contains(&grid::CLIENT));
-    usual.extend(grid.lanes_of_services());
-    let in_use = transfers.iter().chain(table.dots()).filter(|one| !one.is_badge()).map(|one| [one.from, one.to]);
-    let queues = table.waits.iter().filter_map(|wait| wait.queue.as_ref());
-    let serving = queues.filter(|queue| queue.has_request()).map(|queue| [Place::Client, Place::Server(queue.server)]);
-    let ends = usual.into_iter().map(|ends| ends.map(Place::from)).chain(in_use).chain(serving);
-    let cut: Vec<[Place; 2]> = grid.cut_lanes_of_services().map(|ends| ends.map(Place::from)).collect();
-    let intact = ends.filter(|[one, other]| !cut.iter().any(|ends| ends.contains(one) && ends.contains(other)));
-    let paths: BTreeSet<String> = intact.map(|[one, other]| Lane::between(grid, one, other).path()).collect();
-    let d: String = paths.into_iter().collect();
-    let is_waiting = grid.failovers.iter().any(|failover| failover.successor().is_none());
-    let answering = table.results.iter().flat_map(|result| &result.outcome.read_from);
-    let answered: String =
-        answering.map(|server| Lane::between(grid, Place::Client, Place::Server(*server)).path()).collect();
-    html! {
-        <div class="board-lanes" aria-hidden="true">
-            <svg viewBox="0 0 100 100" preserveAspectRatio="none">
-                <path {d} vector-effect="non-scaling-stroke" />
-                if !answered.is_empty() { <path class="board-answered" d={answered} vector-effect="non-scaling-stroke" /> }
-            </svg>
-            <div class="board-client"><b>{ if grid.has_traffic() { "Visitors" } else { "Client" } }</b>if !cut.is_empty() { <small>{ "cut off" }</small> } else if is_waiting { <small>{ "has to wait" }</small> }</div>
-            <div class="board-results">{ for table.results.iter().map(|result| results::draw(result, table)) }</div>
-            <div class="board-notes">{ for grid.columns.iter().map(|column| notes::above(column.id, table)) }</div>
-        </div>
+        let corners = [self.start, Point { y: self.y, ..self.start }, Point { y: self.y, ..self.end }, self.end];
+        let length = |side: &[Point]| ASPECT * (side[1].x - side[0].x).abs() + (side[1].y - side[0].y).abs();
+        let mut rest = share * corners.windows(2).map(length).sum::<f64>();
+        for side in corners.windows(2) {
+            if rest < length(side) {
+                return between(side[0], side[1], rest / length(side));
+            }
+            rest -= length(side);
+        }
+        self.end
     }
 }

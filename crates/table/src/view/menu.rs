@@ -13,5 +13,5 @@ pub fn draw(column: &Column, give: &Callback<Command>) -> Html {
         let onclick = command.map(|command| give.reform(move |_| command.clone()));
         html! { <><button type="button" {disabled} {onclick}>{ label }</button><span>{ effect }</span></> }
     };
-    html! { <div class="board-menu">{ for column.menu().map(item) }</div> }
+    html! { <div class="action-menu">{ for column.menu().map(item) }</div> }
 }

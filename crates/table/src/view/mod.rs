@@ -1,8 +1,12 @@
-//! The table of free play, which the lab shows too. `static/placeholder/placeholder.html` has the same markup,
-//! so that both share `board.css`.
+//! The one view of the table. Its [`Controls`] say what may be pressed.
+//!
+//! `static/placeholder/placeholder.html` has the same markup for the first screen, and the same styles.
 
+mod additions;
+mod calls;
 pub mod caption;
 mod cell;
+mod client;
 mod contents;
 mod controls;
 pub mod flights;
@@ -18,8 +22,11 @@ mod results;
 mod row;
 mod row_props;
 mod service_row;
+mod stepper;
+mod trials;
 pub mod verbatim;
 mod visitors;
+mod wires;
 
 use replicarium_engine::world::Command;
 use yew::prelude::*;
@@ -31,11 +38,19 @@ use self::row::FileRowView;
 use self::verbatim::verbatim;
 use crate::Table;
 use crate::advice::{Advice, Offer, Step};
-use crate::grid::request::{ADD_SERVER, Request};
+use crate::grid::request::Request;
 use crate::grid::write_rules::{ChangedRule, WriteRules};
 use crate::transfer::Place;
 
-pub const STYLES: &str = concat!(include_str!("board.css"), include_str!("traffic.css"), include_str!("services.css"));
+pub const STYLES: &str = concat!(
+    include_str!("board.css"),
+    include_str!("servers.css"),
+    include_str!("cells.css"),
+    include_str!("traffic.css"),
+    include_str!("notes.css"),
+    include_str!("services.css"),
+    include_str!("phone.css"),
+);
 
 /// So many rows are always in sight, and need no line of warnings.
 const FEW_FILES: usize = 2;
@@ -44,15 +59,14 @@ const MEANT: &str = "is-meant";
 /// The type of the data in a drag of a copy.
 pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
 
-pub const SERVICE_VIEWS: ServiceViews = ServiceViews { rows: service_row::rows, visitors: visitors::draw };
+pub const SERVICE_VIEWS: ServiceViews =
+    ServiceViews { rows: service_row::rows, visitors: visitors::draw, settings: service_row::all_settings };
 
 pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     let grid = &table.grid;
     let has_count = grid.is_adjustable();
     let has_backup_column = table.backup_age.is_some();
     let files = grid.services.len() + grid.shown_rows().count();
-    let frames = grid.columns.iter().map(|column| html! { <div class={classes!(head::column_class(table, column), head::mark_class(table, column), column.is_highlighted.then_some("is-highlighted"))} /> });
-    let frames = frames.chain(has_backup_column.then(|| html! { <div class="is-backup" /> }));
     let roles = grid.has_roles_in_cells().then_some(grid.roles);
     let meant = table.advice.meant.as_ref();
     let rows = grid.shown_rows().map(|row| {
@@ -66,59 +80,69 @@ pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
                 backup={controls.backup.cloned()} meant={meant.cloned()} {watched_at} />
         }
     });
+    let visitors = controls.services.and_then(|views| (views.visitors)(table, controls));
+    let has_visitors = visitors.is_some();
+    let class = classes!(
+        "board",
+        (!has_count).then_some("fixed-copies"),
+        table.is_client_highlighted.then_some("highlights-client")
+    );
     html! {
         <>
-            <>{ controls.services.map(|views| (views.visitors)(table, controls)) }</>
-            <FocusGrid class={classes!("board", (!has_count).then_some("fixed-copies"), table.is_client_highlighted.then_some("highlights-client"))} columns={lanes::widths(grid)} rows={files}>
+            <FocusGrid {class} columns={lanes::widths(grid)} servers={grid.columns.len()} rows={files}>
                 <div class="board-sheet" ref={root}>
-                    <div class="board-top">{ lanes::draw(table) }{ head::draw(table, controls) }</div>
-                    <div class="board-body">
-                        <div class="board-frames">{ for frames }</div>
-                        <div class="board-rows"><>{ controls.services.map(|views| (views.rows)(table, controls)) }</><>{ for rows }</></div>
+                    <div class="board-sky">
+                        <>{ visitors.unwrap_or_else(|| client::draw(table, controls)) }</>
+                        <div class="board-lanes" aria-hidden="true">{ trials::draw(table).unwrap_or_else(|| wires::draw(table)) }</div>
+                    </div>
+                    <div class="board-main">
+                        <div class="board-grid" role="grid" aria-label="Files on servers">
+                            { head::draw(table, controls) }
+                            <div class="board-body">
+                                { head::frames(table) }
+                                <div class="board-rows"><>{ controls.services.map(|views| (views.rows)(table, controls)) }</><>{ for rows }</></div>
+                                { notes::draw(table) }
+                            </div>
+                        </div>
+                        <>{ additions::columns(table, controls) }</>
+                        <>{ additions::rows(table, controls, has_visitors) }</>
                     </div>
                     { flights::draw(table) }
                 </div>
             </FocusGrid>
             <p class="unseen" data-testid="above-table">{ results::in_words(table) }</p>
-            { controls.request.map(|request| foot(table, request, controls)) }
+            <>{ controls.request.map(|_| foot(table)) }</>
+            <>{ controls.services.zip(controls.request).map(|(views, request)| (views.settings)(table, request)) }</>
         </>
     }
 }
 
-fn foot(table: &Table, request: &Callback<Request>, controls: Controls<'_>) -> Html {
-    let lock = controls.lock(&ADD_SERVER);
-    let website = table.grid.new_website().filter(|_| controls.adds_website);
+fn foot(table: &Table) -> Html {
     let is_short = table.grid.shown_rows().count() <= FEW_FILES;
     let warnings = table.grid.warnings();
     // A long list scrolls.
     let tabindex = (!is_short && !warnings.is_empty()).then_some("0");
-    let is_offered = matches!(table.advice.meant, Some(Command::AddServer { .. }));
-    let onclick = request.reform(|_| Request::Give(ADD_SERVER));
     html! {
         <div class="board-foot">
             <p class={classes!("board-warnings", is_short.then_some("unseen"))} {tabindex} data-testid="warnings">{ verbatim(&warnings) }</p>
             if let Some(legend) = table.legend.clone() { <p class="board-legend" data-testid="table-legend">{ legend }</p> }
-            <>{ table.grid.write_rules.as_ref().filter(|_| controls.sets_write_rules).map(|rules| write_rules(rules, request)) }</>
-            if let Some(add) = website {
-                <button type="button" class="board-add add-website" aria-disabled={controls.lock(&add)} data-testid="add-website" onclick={request.reform(move |_| Request::Give(add.clone()))}>{ "Add a website" }</button>
-            }
-            <button type="button" class={classes!("board-add", is_offered.then_some("is-offered"))} aria-disabled={lock} data-testid="add" {onclick}>{ "Add a server" }</button>
         </div>
     }
 }
 
-fn write_rules(rules: &WriteRules, request: &Callback<Request>) -> Html {
+/// The switches for the rules of writes, which concern the whole run.
+pub fn write_rules(rules: &WriteRules, request: &Callback<Request>) -> Html {
     let gives = |command: &Command| {
         let command = command.clone();
         request.reform(move |_| Request::Give(command.clone()))
     };
     let changed = |ChangedRule { label, reset }: &ChangedRule| {
-        html! { <button type="button" class="board-setting" aria-label={format!("Drop the rule: {label}")} data-testid="drop-rule" onclick={gives(reset)}>{ format!("{label} ✕") }</button> }
+        html! { <button type="button" class="board-setting is-quiet" aria-label={format!("Drop the rule: {label}")} data-testid="drop-rule" onclick={gives(reset)}>{ format!("{label} ✕") }</button> }
     };
     html! {
         <>
             <>{ for rules.changed.iter().map(changed) }</>
-            <button type="button" class="board-setting" role="switch" aria-checked={rules.waits_for_acks.to_string()} data-testid="waits-for-acks" onclick={gives(&rules.toggle)}>{ "Writes wait for acks" }</button>
+            <button type="button" class="board-setting is-quiet" role="switch" aria-checked={rules.waits_for_acks.to_string()} data-testid="waits-for-acks" onclick={gives(&rules.toggle)}>{ "Writes wait for acks" }</button>
         </>
     }
 }

@@ -5,7 +5,7 @@ use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 use super::BackupRequest;
-use super::caption::parts;
+use super::caption::lines;
 use super::verbatim::verbatim;
 use crate::advice::{Rescue, Step};
 use crate::backup_task::BackupTask;
@@ -66,7 +66,8 @@ pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
         <>
             <div class="table-caption">
                 <p class="caption free-play">
-                    <span data-testid="caption">{ parts(&overview.caption) }</span>
+                    <span data-testid="caption">{ lines(&overview.caption, verbatim) }</span>
+                    { " " }
                     <strong data-testid="suggestion">{ verbatim(&advice.text) }</strong>
                     { " " }{ view::offer(advice, &follow) }
                 </p>

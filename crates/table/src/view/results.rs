@@ -8,7 +8,11 @@ use yew::prelude::*;
 use crate::Table;
 use crate::result::ClientResult;
 
-pub(super) fn draw(result: &ClientResult, table: &Table) -> Html {
+pub(super) fn draw(table: &Table) -> Html {
+    html! { <div class="board-results" aria-hidden="true">{ for table.results.iter().map(|one| result(one, table)) }</div> }
+}
+
+fn result(result: &ClientResult, table: &Table) -> Html {
     let ClientResult { client, name, outcome } = result;
     html! {
         <div key={client.0} class={classes!("told", outcome.tone)} data-testid={format!("told-{client}")}>
@@ -21,7 +25,7 @@ pub(super) fn draw(result: &ClientResult, table: &Table) -> Html {
     }
 }
 
-/// What a screen reader finds in place of the drawing above the columns.
+/// What a screen reader finds in place of the results, the notes and the marks.
 pub(super) fn in_words(table: &Table) -> String {
     let mut sentences = Vec::new();
     for ClientResult { name, outcome, .. } in &table.results {

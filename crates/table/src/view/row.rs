@@ -1,13 +1,15 @@
 //! A file's row. It is drawn again only when that file has changed.
 
 use replicarium_engine::text::{listed, visible};
-use replicarium_engine::world::{Command, CopyCount};
+use replicarium_engine::world::Command;
+use replicarium_stage::style::Icon;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::contents::hue;
 use super::row_props::Props;
-use super::{DRAGGED_COPY, MEANT, Request, cell};
+use super::stepper::Stepper;
+use super::{DRAGGED_COPY, MEANT, cell};
 use crate::grid::row::Status;
 use crate::trial::Trial;
 
@@ -17,6 +19,7 @@ const SHORT_NAME: usize = 12;
 /// What a trial would do to a file.
 #[derive(Clone, Copy)]
 enum TrialVerdict {
+    Restorable,
     Lost,
     Outdated,
     Survives,
@@ -25,7 +28,12 @@ enum TrialVerdict {
 
 impl TrialVerdict {
     fn of(name: &String, trial: &Trial) -> Self {
-        let lists = [(&trial.lost, Self::Lost), (&trial.outdated, Self::Outdated), (&trial.surviving, Self::Survives)];
+        let lists = [
+            (&trial.restorable, Self::Restorable),
+            (&trial.lost, Self::Lost),
+            (&trial.outdated, Self::Outdated),
+            (&trial.surviving, Self::Survives),
+        ];
         lists.into_iter().find(|(names, _)| names.contains(name)).map_or(Self::Open, |(_, verdict)| verdict)
     }
 }
@@ -53,7 +61,9 @@ pub(super) fn FileRowView(props: &Props) -> Html {
         "board-row",
         hue(row.file),
         is_dragging.then_some("is-dragging"),
-        matches!(in_trial, Some(TrialVerdict::Lost | TrialVerdict::Outdated)).then_some("would-be-lost")
+        row.has_survived.then_some("has-survived"),
+        matches!(in_trial, Some(TrialVerdict::Restorable | TrialVerdict::Lost | TrialVerdict::Outdated))
+            .then_some("would-be-lost")
     );
     html! {
         <div {class} ref={element} role="row" {ondragstart} ondragend={move |_| is_dragging.set(false)}>
@@ -71,8 +81,10 @@ fn header(props: &Props, in_trial: Option<TrialVerdict>) -> Html {
     let Props { row, request, names, meant, .. } = props;
     let name = visible(&row.name).to_string();
     let holders: Vec<String> = row.holders.iter().map(|server| names.label(*server)).collect();
+    let icon = if row.status == Status::Lost { Icon::FileX } else { Icon::FileText };
     let content = html! {
         <>
+            { icon.draw() }
             <b dir="auto" translate="no" class={(name.chars().count() > SHORT_NAME).then_some("is-long")}>{ name.clone() }</b>
             { tally(props, in_trial) }
             if !holders.is_empty() && in_trial.is_none() { <span class="unseen">{ format!("stored on {}", listed(&holders)) }</span> }
@@ -93,26 +105,9 @@ fn header(props: &Props, in_trial: Option<TrialVerdict>) -> Html {
 
 fn count(Props { row, request, .. }: &Props) -> Html {
     let name = visible(&row.name).to_string();
-    let wanted = match row.wanted {
-        Some(CopyCount::EveryServer) => "all".to_owned(),
-        Some(CopyCount::Exactly(count)) => count.to_string(),
-        None => row.placed.len().to_string(),
-    };
-    let step = |sign: &'static str, label: &str, command: Result<Command, String>| {
-        let class = command.is_err().then_some("at-limit");
-        let onclick = request.as_ref()?.reform(move |_| Request::from(command.clone()));
-        Some(html! {
-            <button type="button" tabindex="-1" {class} aria-label={format!("{label} copies of {name}")} aria-description={format!("now {wanted}")}
-                data-testid={format!("{label}-{name}")} {onclick}>{ sign }</button>
-        })
-    };
-    html! {
-        <div class="board-count" role="gridcell" tabindex={request.is_none().then_some("-1")}>
-            { step("−", "fewer", row.fewer()) }
-            <b data-testid={format!("wanted-{name}")}>{ wanted.clone() }</b>
-            { step("+", "more", row.more()) }
-        </div>
-    }
+    let subject = format!("copies of {name}");
+    Stepper { subject, id: &name, value: row.wanted_label(), fewer: row.fewer(), more: row.more() }
+        .draw_in_grid(request.as_ref())
 }
 
 /// The row's result. During a trial, that is what would become of the file.
@@ -129,6 +124,7 @@ fn tally(Props { row, names, .. }: &Props, in_trial: Option<TrialVerdict>) -> Ht
         Status::NotStored | Status::WriteLost | Status::Lost => "bad",
     };
     match in_trial {
+        Some(TrialVerdict::Restorable) => say("bad", "would need a restore".to_owned()),
         Some(TrialVerdict::Lost) => say("bad", "would be lost".to_owned()),
         Some(TrialVerdict::Outdated) => say("bad", "would lose a write".to_owned()),
         Some(TrialVerdict::Survives) => say("safe", "would survive".to_owned()),
@@ -140,9 +136,11 @@ fn tally(Props { row, names, .. }: &Props, in_trial: Option<TrialVerdict>) -> Ht
 /// Scrolls only the table, since a figure must not move the page around it.
 fn reveal(row: &Element) -> Option<()> {
     let grid = row.closest(".board").ok()??;
-    let top = grid.query_selector(".board-top").ok()??.get_bounding_client_rect().bottom();
+    let part = |selector| Some(grid.query_selector(selector).ok()??.get_bounding_client_rect());
+    let top = part(".board-head")?.bottom();
+    let bottom = grid.get_bounding_client_rect().bottom() - part(".board-notes")?.height();
     let place = row.last_element_child()?.get_bounding_client_rect();
-    let below = (place.bottom() - grid.get_bounding_client_rect().bottom()).max(0.0).ceil();
+    let below = (place.bottom() - bottom).max(0.0).ceil();
     grid.scroll_by_with_x_and_y(0.0, below.min(place.top() - top));
     Some(())
 }

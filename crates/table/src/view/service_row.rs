@@ -3,15 +3,14 @@
 use replicarium_engine::text::{counted, listed, visible};
 use replicarium_engine::world::Command;
 use replicarium_engine::world::ledger::ServiceVerdict;
+use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
-use super::{Controls, MEANT, Request};
+use super::stepper::Stepper;
+use super::{Controls, MEANT, Request, calls};
 use crate::Table;
 use crate::grid::service::{Choice, Instance, InstanceState, Service, Setting, noun};
 use crate::verdicts::{Outage, Verdict};
-
-/// A capsule has room for so many waiting calls. The others are counted.
-const QUEUE_DOTS: usize = 8;
 
 fn popover_id(service: &Service) -> String {
     format!("service-settings-{}", service.id.0)
@@ -20,12 +19,15 @@ fn popover_id(service: &Service) -> String {
 pub(super) fn rows(table: &Table, controls: Controls<'_>) -> Html {
     let row = |(index, service): (usize, &Service)| {
         let name = visible(&service.name).to_string();
-        let queues = table.monitor.as_ref().and_then(|monitor| monitor.queues.get(index));
-        let capsules = service.instances.iter().map(|instance| {
-            let queue = queues.into_iter().flatten().find(|queue| queue.server == instance.server);
-            capsule(table, service, *instance, queue.map_or(0, |queue| queue.calls), controls)
-        });
-        let content = html! { <><b dir="auto" translate="no">{ name.clone() }</b>{ tally(table, service) }</> };
+        let capsules = service.instances.iter().map(|instance| capsule(table, service, index, *instance, controls));
+        let content = html! { <>{ Icon::Globe.draw() }<b dir="auto" translate="no">{ name.clone() }</b>{ tally(table, service) }</> };
+        let count = Stepper {
+            subject: format!("instances of {name}"),
+            id: &name,
+            value: service.wanted.to_string(),
+            fewer: service.fewer(),
+            more: service.more(),
+        };
         html! {
             <div key={service.id.0} class="board-row board-service" role="row">
                 <div class="board-file">
@@ -36,11 +38,7 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>) -> Html {
                     } else {
                         <div role="rowheader" tabindex="-1"><div class="board-name" data-testid={format!("service-{name}")}>{ content }</div></div>
                     }
-                    <div class="board-count" role="gridcell" tabindex={controls.request.is_none().then_some("-1")}>
-                        { step(Step { sign: "−", verb: "fewer", service, command: service.fewer() }, controls) }
-                        <b data-testid={format!("wanted-{name}")}>{ service.wanted }</b>
-                        { step(Step { sign: "+", verb: "more", service, command: service.more() }, controls) }
-                    </div>
+                    { count.draw_in_grid(controls.request) }
                 </div>
                 <>{ for capsules }</>
                 if table.backup_age.is_some() {
@@ -50,23 +48,6 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>) -> Html {
         }
     };
     table.grid.services.iter().enumerate().map(row).collect()
-}
-
-struct Step<'a> {
-    sign: &'static str,
-    verb: &'static str,
-    service: &'a Service,
-    command: Result<Command, String>,
-}
-
-fn step(Step { sign, verb, service, command }: Step<'_>, controls: Controls<'_>) -> Option<Html> {
-    let name = visible(&service.name).to_string();
-    let class = command.is_err().then_some("at-limit");
-    let onclick = controls.request?.reform(move |_| Request::from(command.clone()));
-    Some(html! {
-        <button type="button" tabindex="-1" {class} aria-label={format!("{verb} instances of {name}")} aria-description={format!("now {}", service.wanted)}
-            data-testid={format!("{verb}-{name}")} {onclick}>{ sign }</button>
-    })
 }
 
 fn verdict<'a>(table: &'a Table, service: &Service) -> Option<&'a Verdict> {
@@ -105,8 +86,8 @@ fn tally(table: &Table, service: &Service) -> Html {
 fn capsule(
     table: &Table,
     service: &Service,
+    row: usize,
     Instance { server, state }: Instance,
-    queued: usize,
     controls: Controls<'_>,
 ) -> Html {
     let name = visible(&service.name).to_string();
@@ -129,9 +110,10 @@ fn capsule(
     let class =
         classes!("board-cell", "board-instance", class, is_meant.then_some(MEANT), is_tried.then_some("is-discounted"));
     let content = match word {
-        Some(word) => html! { <><b>{ word }</b>{ queue(queued) }</> },
+        Some(word) => html! { <>{ Icon::Globe.draw() }<b>{ word }</b>{ calls::queue(row, server) }</> },
         None if start.is_some() => {
-            html! { <span class="unseen">{ format!("Start an instance of {name} on {}", table.grid.names.label(server)) }</span> }
+            let label = format!("Start an instance of {name} on {}", table.grid.names.label(server));
+            html! { <>{ Icon::Plus.draw() }<span class="unseen">{ label }</span></> }
         }
         None => html! { <span class="unseen">{ "no instance" }</span> },
     };
@@ -148,17 +130,11 @@ fn capsule(
     }
 }
 
-/// It changes with every call, so a screen reader skips it.
-fn queue(calls: usize) -> Html {
-    html! {
-        <span class="board-queue" aria-hidden="true">
-            <>{ for (0..calls.min(QUEUE_DOTS)).map(|_| html! { <i /> }) }</>
-            if calls > QUEUE_DOTS { <small>{ calls }</small> }
-        </span>
-    }
+pub(super) fn all_settings(table: &Table, request: &Callback<Request>) -> Html {
+    table.grid.services.iter().map(|service| settings(table, service, request)).collect()
 }
 
-pub(super) fn settings(table: &Table, service: &Service, request: &Callback<Request>) -> Html {
+fn settings(table: &Table, service: &Service, request: &Callback<Request>) -> Html {
     let id = popover_id(service);
     let button = |label: String, command: Command, is_chosen: Option<bool>| {
         let onclick = (is_chosen != Some(true)).then(|| request.reform(move |_| Request::Give(command.clone())));
@@ -170,7 +146,7 @@ pub(super) fn settings(table: &Table, service: &Service, request: &Callback<Requ
     };
     let name = noun(&service.name);
     html! {
-        <div key={service.id.0} id={id.clone()} class="service-settings" popover="auto" role="dialog" aria-label={format!("Settings of {name}")} data-testid="service-settings">
+        <div key={service.id.0} id={id.clone()} class="service-settings panel-dialog" popover="auto" role="dialog" aria-label={format!("Settings of {name}")} data-testid="service-settings">
             <>{ for service.settings(&table.grid).into_iter().filter(|setting| !setting.choices.is_empty()).map(setting) }</>
             <div>
                 { button(format!("Remove {name}"), service.removal(), None) }

@@ -6,6 +6,8 @@ mod stories;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest as _, Sha256};
 
 use crate::build::programs::{self, LAB, NINES, Program, SIMPLE_VIEW};
@@ -131,8 +133,12 @@ pub fn renamed(text: &str, names: &[(String, String)]) -> String {
 ///
 /// The lines are `@import "./a.css";`, `import "./a.js";` and `import { … } from "./a.js";`. A page then needs no further
 /// request before it can fetch its program, and a cache can't mix two versions of its parts.
+/// `import A from "./a.woff2";` becomes a constant with the font in Base64.
 fn inline(folder: &Path, text: &str, known: &mut Vec<PathBuf>) -> Result<String> {
     let inlined = |line: &str| {
+        if let Some((constant, name)) = imported_font(line) {
+            return Ok(format!("const {constant} = \"{}\";\n", STANDARD.encode(files::read(&folder.join(name))?)));
+        }
         let is_import = ["@import \"", "import \"", "import {"].iter().any(|start| line.starts_with(start));
         if !is_import {
             return Ok(line.to_owned());
@@ -149,6 +155,12 @@ fn inline(folder: &Path, text: &str, known: &mut Vec<PathBuf>) -> Result<String>
         }
     };
     text.split_inclusive('\n').map(inlined).collect()
+}
+
+/// The name of the constant, and that of the file.
+fn imported_font(line: &str) -> Option<(&str, &str)> {
+    let (constant, name) = line.strip_prefix("import ")?.trim_end().strip_suffix("\";")?.split_once(" from \"")?;
+    files::has_extension(name, "woff2").then_some((constant, name))
 }
 
 #[cfg(test)]

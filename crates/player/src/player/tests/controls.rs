@@ -8,8 +8,8 @@ use replicarium_table::grid::request::Request;
 use super::visitor::Visitor;
 use crate::action::Action;
 use crate::player::dialog::Dialog;
-use crate::player::free_play::{attack_controls, toolbar};
-use crate::player::message::{Control, FreePlayMessage, Message, RunMessage, Upload};
+use crate::player::free_play::attack_controls;
+use crate::player::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage, Upload};
 
 /// What the visitor would enter in any field.
 pub(super) struct Entry {
@@ -51,8 +51,10 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
             .filter(|row| row.backup.is_some())
             .map(|row| control("backup", Message::PreviewRestore(Some(row.file)))),
     );
-    controls.extend(toolbar());
     controls.extend([
+        control("write", Message::NewFile),
+        control("back-up", Message::BackUp),
+        control("search", SearchMessage::Begin),
         player.play_button(),
         control("timeline", RunMessage::Seek(entry.share)),
         control("replay", RunMessage::Replay),

@@ -48,7 +48,20 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
     };
     let analysis = |draw: &dyn Fn(Analyses) -> Html| ANALYSES.get().map_or_else(|| screen.wait_for(&ANALYSES), draw);
     Some(match open {
-        Dialog::NewFile => frame("new-file", "Write a file".to_owned(), form(None)),
+        Dialog::NewFile => {
+            let content = html! {
+                <>
+                    <>{ form(None) }</>
+                    if mode.free_play().is_some() {
+                        <div class="file-upload">
+                            { screen.upload_button("Choose a file from this computer", false) }
+                            <small>{ "You can also drop one on the page." }</small>
+                        </div>
+                    }
+                </>
+            };
+            frame("new-file", "Write a file".to_owned(), content)
+        }
         Dialog::Copy(server, file) => {
             let place =
                 mode.story().map_or_else(|| server.to_string(), |story| story.run().scene().names.label(*server));

@@ -1,8 +1,10 @@
 //! Draws free play: the guide's bar, the caption with its offer, the table and the controls.
 
+use replicarium_stage::style::Icon;
 use replicarium_stage::words::short_name;
+use replicarium_table::Table;
 use replicarium_table::advice::Offer;
-use replicarium_table::view::caption::parts_with;
+use replicarium_table::view::caption::lines;
 use replicarium_table::view::verbatim::{verbatim, verbatim_with};
 use yew::prelude::*;
 
@@ -11,8 +13,8 @@ use super::transport;
 use crate::free_play::FreePlay;
 use crate::free_play::guide::Topic;
 use crate::next_step::NEXT_KEY;
-use crate::player::free_play::{attack_controls, toolbar};
-use crate::player::message::{Control, FreePlayMessage};
+use crate::player::free_play::attack_controls;
+use crate::player::message::{Control, FreePlayMessage, Message, SearchMessage};
 use crate::view::keyboard;
 use crate::view::terms::{definitions, explained};
 
@@ -23,8 +25,6 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let player = screen.player;
     let picture = free_play.picture();
     let announcer = free_play.announcer();
-    let [write, back_up, search] = toolbar();
-    let [write, back_up] = [write, back_up].map(|control| screen.button(control, false));
     html! {
         <>
             { prompt(screen, free_play) }
@@ -35,21 +35,37 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
                 { definitions() }
                 if let Some(warning) = player.saved().warning() { <p class="unsaved" data-testid="unsaved">{ warning }</p> }
             </div>
-            <div class={classes!("controls", player.shows_all_controls().then_some("shows-all"))}>
-                <div class="actions">{ write }{ screen.upload_button("Add a file", false) }{ back_up }{ attack_button(screen, search) }</div>
-                { transport::draw(screen, &player.options().buttons, false) }
-            </div>
+            { run_bar(screen, &picture.table) }
         </>
     }
 }
 
+/// The controls that concern the whole run.
+fn run_bar(screen: &Screen<'_>, table: &Table) -> Html {
+    let shows_all = screen.player.shows_all_controls();
+    html! {
+        <div class={classes!("run-bar", shows_all.then_some("shows-all"))}>
+            { transport::undo_and_redo(screen) }
+            { transport::play(screen, true) }
+            <>{ transport::timeline(screen) }</>
+            { transport::speed(screen) }
+            <span class="spacer" />
+            <>{ screen.write_rules(table) }</>
+            { attack_button(screen) }
+            { transport::start_over(screen, Some("is-quiet")) }
+            <button type="button" class="all-controls is-quiet" aria-label="More controls" aria-expanded={shows_all.to_string()}
+                data-testid="all-controls" onclick={screen.sends(Message::ToggleControls)}>{ Icon::Ellipsis.draw() }</button>
+        </div>
+    }
+}
+
 /// The offer leads through the attack, so it gets the focus.
-fn attack_button(screen: &Screen<'_>, Control { id, label, message }: Control) -> Html {
+fn attack_button(screen: &Screen<'_>) -> Html {
     let root = screen.nodes.root.clone();
-    let onclick = screen.sends(message).reform(move |_: MouseEvent| {
+    let onclick = screen.sends(SearchMessage::Begin).reform(move |_: MouseEvent| {
         root.cast().and_then(|root| keyboard::find(&root, ".prompt-offer")?.focus().ok());
     });
-    html! { <button type="button" class={id} data-testid={id} {onclick}>{ label }</button> }
+    html! { <button type="button" class="search" data-testid="search" {onclick}>{ "Try to break it" }</button> }
 }
 
 fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
@@ -61,7 +77,7 @@ fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
         <div class="prompt">
             <>{ attack_bar(screen, free_play).or_else(|| bar(screen, picture.shown_topic)) }</>
             <p class="caption" tabindex="-1">
-                <span data-testid="caption">{ parts_with(&picture.caption(), text) }</span>
+                <span data-testid="caption">{ lines(&picture.caption(), text) }</span>
                 { " " }
                 <strong data-testid="suggestion">{ text(&advice.text) }</strong>
                 </p>

@@ -31,6 +31,7 @@ use crate::action::Button;
 use crate::free_play::FreePlay;
 use crate::free_play::saved::Record;
 use crate::options::Options;
+use crate::player::dialog::Dialog;
 use crate::player::effect::{Effect, Report};
 use crate::player::message::{Message, RunMessage, SearchMessage};
 use crate::player::story::Story;
@@ -167,7 +168,14 @@ impl Component for PlayerView {
                     ctx.props().run.story(|story| (STAGE.get()?.drop_message)(&self.stage, story.run(), click));
                 action.flatten().map(|action| RunMessage::Act(action).into())
             }
-            Input::Files(files) => upload(ctx, files).err().map(Message::Notice),
+            Input::Files(files) => {
+                // The dialog for a new file has done its job, and would cover the result.
+                let is_chosen = ctx.props().run.read(|player| matches!(player.dialog(), Some(Dialog::NewFile)));
+                if is_chosen == Some(true) && !files.is_empty() {
+                    ctx.link().send_message(Message::Close);
+                }
+                upload(ctx, files).err().map(Message::Notice)
+            }
             Input::Back => {
                 self.pending.back = None;
                 Some(Message::Search(SearchMessage::LeaveFailure))

@@ -11,8 +11,8 @@ use crate::player::mode::Mode;
 const PARTS: [&str; 4] = [".caption", ".request-strips", ".history-panel", ".rerun"];
 /// The suggestion names a button, which a picture doesn't have.
 const STAGE_CONTROLS: &str = "button, .button, [data-testid=suggestion]";
-/// A table's copies and files are buttons too, but they contain more than a label.
-const TABLE_CONTROLS: &str = "button:not(:has(*), .term), .button, [data-testid=suggestion]";
+/// A table's copies and files are buttons too, and stay.
+const TABLE_CONTROLS: &str = "button:not(.board-cell, .board-name, .term), .is-free > .icon, .board-title ~ :has(.board-write), .button, [data-testid=suggestion]";
 const MARGIN: f64 = 12.0;
 
 type Take = fn(&PlayerView, &Mode) -> Option<Drawing>;
@@ -46,8 +46,5 @@ fn take(view: &PlayerView, mode: &Mode) -> Option<Drawing> {
 /// A picture of a table with all its rows and its visitors, and of the elements around it.
 #[must_use]
 pub fn of_table(table: &Element, parts: &[Element]) -> Option<Drawing> {
-    let above = table.parent_element().and_then(|grid| grid.previous_element_sibling());
-    let visitors = above.filter(|element| element.matches(".visitors").unwrap_or(false));
-    let parts: Vec<Element> = parts.iter().cloned().chain(visitors).collect();
-    export::drawing(table, "", &Surroundings { parts: &parts, omitted: Some(TABLE_CONTROLS), margin: MARGIN })
+    export::drawing(table, "", &Surroundings { parts, omitted: Some(TABLE_CONTROLS), margin: MARGIN })
 }

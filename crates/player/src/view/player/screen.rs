@@ -1,5 +1,6 @@
 //! What the player's views draw from, and the pieces that they share.
 
+use replicarium_stage::style::Icon;
 use replicarium_table::grid::request::Request;
 use replicarium_table::view::BackupRequest;
 use replicarium_table::{Table, view};
@@ -10,7 +11,6 @@ use super::Input;
 use crate::parts::Part;
 use crate::player::Player;
 use crate::player::message::{Control, Message};
-use crate::subject::is_table_story;
 use crate::view::loading;
 use crate::view::shared_run::SharedRun;
 
@@ -26,6 +26,7 @@ pub(super) struct Callbacks {
     pub(super) input: Callback<Input>,
     request: Callback<Request>,
     backup: Callback<BackupRequest>,
+    write: Callback<MouseEvent>,
 }
 
 impl Callbacks {
@@ -34,7 +35,8 @@ impl Callbacks {
             BackupRequest::Snapshot => Message::BackUp.into(),
             BackupRequest::Restore(file) => Message::PreviewRestore(Some(file)).into(),
         });
-        Self { request: input.reform(|request| Message::Request(request).into()), backup, input }
+        let request = input.reform(|request| Message::Request(request).into());
+        Self { request, backup, write: input.reform(|_| Message::NewFile.into()), input }
     }
 }
 
@@ -69,23 +71,25 @@ impl Screen<'_> {
         loading::wait_for(part, self.sends(Message::Refresh))
     }
 
-    pub(super) fn table(&self, table: &Table, is_free_play: bool) -> Html {
-        let backup = is_free_play.then_some(&self.callbacks.backup);
-        // The story of a backup has that column's buttons, but nothing else of free play.
-        let is_example =
-            self.player.mode().story().is_some_and(|story| is_table_story(&story.run().session().scenario().slug));
+    pub(super) fn table(&self, table: &Table, has_backup_controls: bool) -> Html {
+        let is_free_play = self.player.mode().free_play().is_some();
         view::draw(
             table,
             &self.nodes.grid,
             view::Controls {
                 request: Some(&self.callbacks.request),
-                backup,
+                backup: has_backup_controls.then_some(&self.callbacks.backup),
+                write: is_free_play.then_some(&self.callbacks.write),
                 services: self.services,
-                adds_website: is_free_play && !is_example,
-                sets_write_rules: is_free_play && !is_example,
+                adds_backup: is_free_play,
+                adds_website: is_free_play,
                 ..view::Controls::default()
             },
         )
+    }
+
+    pub(super) fn write_rules(&self, table: &Table) -> Option<Html> {
+        Some(view::write_rules(table.grid.write_rules.as_ref()?, &self.callbacks.request))
     }
 
     pub(super) fn notice(&self) -> Option<Html> {
@@ -107,7 +111,7 @@ impl Screen<'_> {
         });
         html! {
             <label class={classes!("button", "picture", is_next.then_some("next"))}>
-                { label }<input class="unseen" type="file" data-testid="picture" {onchange} />
+                { Icon::Upload.draw() }{ label }<input class="unseen" type="file" data-testid="picture" {onchange} />
             </label>
         }
     }

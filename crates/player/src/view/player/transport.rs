@@ -1,5 +1,6 @@
 //! The controls that move a run through time, or take it elsewhere.
 
+use replicarium_stage::style::Icon;
 use replicarium_stage::view::placed;
 use replicarium_table::time::milliseconds;
 use web_sys::HtmlInputElement;
@@ -22,18 +23,11 @@ pub(super) fn draw(screen: &Screen<'_>, buttons: &[Button], suggests_replay: boo
     let site = player.options().site.clone().filter(|_| has(Button::Open));
     html! {
         <div class="transport">
-            if has(Button::Play) { { screen.button(player.play_button(), false) } }
+            if has(Button::Play) { { play(screen, false) } }
             if has(Button::Timeline) { { timeline(screen) } }
             if has(Button::Speed) { { speed(screen) } }
-            if has(Button::Undo) {
-                <button type="button" class="undo" data-testid="undo" disabled={!player.mode().can_undo()} onclick={screen.sends(RunMessage::Undo)}>{ "Undo" }</button>
-                <button type="button" class="redo" title="Redo" data-testid="redo" disabled={!player.mode().can_redo()} onclick={screen.sends(RunMessage::Redo)}><span>{ "Redo" }</span></button>
-            }
-            if has(Button::Replay) { { screen.button(Control::new("replay", "Start over", RunMessage::Replay), suggests_replay) } }
-            if player.mode().free_play().is_some() {
-                <button type="button" class="all-controls" aria-label="More controls" aria-expanded={player.shows_all_controls().to_string()}
-                    data-testid="all-controls" onclick={screen.sends(Message::ToggleControls)} />
-            }
+            if has(Button::Undo) { { undo_and_redo(screen) } }
+            if has(Button::Replay) { { start_over(screen, suggests_replay.then_some("next")) } }
             if has(Button::Save) { <Save run={screen.run.clone()} notify={screen.callback(Message::Notice)} /> }
             if site.is_some() {
                 <LabLink run={screen.run.clone()} {site} warn={screen.callback(Message::Notice)}>
@@ -44,13 +38,45 @@ pub(super) fn draw(screen: &Screen<'_>, buttons: &[Button], suggests_replay: boo
     }
 }
 
-fn speed(screen: &Screen<'_>) -> Html {
+pub(super) fn play(screen: &Screen<'_>, is_quiet: bool) -> Html {
+    let Control { id, label, message } = screen.player.play_button();
+    let icon = if screen.player.is_playing() { Icon::Pause } else { Icon::Play };
+    html! {
+        <button type="button" class={classes!(id, is_quiet.then_some("is-quiet"))} data-testid={id} onclick={screen.sends(message)}>
+            { icon.draw() }<span>{ label }</span>
+        </button>
+    }
+}
+
+pub(super) fn undo_and_redo(screen: &Screen<'_>) -> Html {
+    let mode = screen.player.mode();
+    html! {
+        <>
+            <button type="button" class="undo is-quiet" data-testid="undo" disabled={!mode.can_undo()} onclick={screen.sends(RunMessage::Undo)}>
+                { Icon::Undo.draw() }{ "Undo" }
+            </button>
+            <button type="button" class="redo is-quiet" title="Redo" data-testid="redo" disabled={!mode.can_redo()} onclick={screen.sends(RunMessage::Redo)}>
+                { Icon::Redo.draw() }<span>{ "Redo" }</span>
+            </button>
+        </>
+    }
+}
+
+pub(super) fn start_over(screen: &Screen<'_>, weight: Option<&'static str>) -> Html {
+    html! {
+        <button type="button" class={classes!("replay", weight)} data-testid="replay" onclick={screen.sends(RunMessage::Replay)}>
+            { Icon::RotateCcw.draw() }{ "Start over" }
+        </button>
+    }
+}
+
+pub(super) fn speed(screen: &Screen<'_>) -> Html {
     let options = SPEEDS.iter().map(|speed| speed.label).collect();
     let chosen = screen.player.playback().speed;
     screen.select(Choice { id: "speed", label: "Speed", options, chosen, message: Message::Speed }, false)
 }
 
-fn timeline(screen: &Screen<'_>) -> Option<Html> {
+pub(super) fn timeline(screen: &Screen<'_>) -> Option<Html> {
     let timeline = screen.player.mode().timeline()?;
     let oninput = screen.callback(|event: InputEvent| {
         Message::Run(RunMessage::Seek(
