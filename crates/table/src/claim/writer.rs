@@ -103,21 +103,12 @@ impl<'a> Writer<'a> {
     fn services(&mut self, verdicts: &Verdicts) {
         for (index, service) in self.grid.services.iter().enumerate() {
             let Some(verdict) = verdicts.get(&service.name) else { continue };
-            let fact = match ServiceFact::of(service, verdict, self.session) {
-                // The write may reach the file's servers before the verdict is tried again.
-                ServiceFact::LacksFile(file) if self.is_being_written(&file) => ServiceFact::Down,
-                fact => fact,
-            };
+            let fact = ServiceFact::of(service, verdict, self.session);
             let is_idle = matches!(fact, ServiceFact::Runs { .. }) && (index > 0 || self.claims.len() > 1);
             if !is_idle {
                 self.claims.push(TableClaim::OfService(service.name.clone(), fact));
             }
         }
-    }
-
-    fn is_being_written(&self, file: &str) -> bool {
-        let mut pending = self.view.operations.iter().filter(|one| one.ended.is_none());
-        pending.any(|one| one.kind == OperationKind::Write && *one.name == *file)
     }
 
     /// Whether the front page's scenario is still at its two writes.
