@@ -370,7 +370,10 @@ impl FreePlay {
             _ => &self.verdicts,
         };
         // The guide waits for a visitor who gets an old text.
-        let is_due = has_changed || verdicts.have_expired(session.now()) || last_old_text(table) > earlier_old_text;
+        let has_new_old_text = last_old_text(table) > earlier_old_text;
+        // Calls race with a request for their file, which can change the verdict without any event.
+        let may_be_overtaken = has_new_text && table.grid.rows.iter().any(|row| row.pending_requests > 0);
+        let is_due = has_changed || has_new_old_text || may_be_overtaken || verdicts.have_expired(session.now());
         if !is_due {
             return has_new_text;
         }
