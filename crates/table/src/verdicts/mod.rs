@@ -1,6 +1,6 @@
 //! The engine's verdict on each service. Every row, caption, mark and piece of advice about a service comes from here.
 //!
-//! A verdict takes trials, which take longer than a frame. So it is kept while its [`Basis`] stays the same.
+//! A verdict takes trials, which take longer than a frame. So it is kept while its basis stays the same.
 
 mod basis;
 mod cure;

@@ -41,7 +41,7 @@ fn needed(table: &Table) -> BTreeSet<Ends> {
     // The wires from the visitors lead only to where their calls go.
     usual.retain(|ends| !grid.has_traffic() || !ends.contains(&CLIENT));
     usual.extend(grid.lanes_of_services());
-    let in_use = table.transfers.iter().chain(table.dots()).filter(|one| !one.is_badge()).map(|one| [one.from, one.to]);
+    let in_use = table.transfers.iter().filter(|one| !one.is_badge()).map(|one| [one.from, one.to]);
     let queues = table.waits.iter().filter_map(|wait| wait.queue.as_ref());
     let serving = queues.filter(|queue| queue.has_request()).map(|queue| [Place::Client, Place::Server(queue.server)]);
     usual.into_iter().map(|ends| ends.map(Place::from)).chain(in_use).chain(serving).map(ordered).collect()
