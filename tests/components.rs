@@ -300,8 +300,8 @@ async fn any_other_toml_file_is_simply_stored() {
 async fn a_run_compared_with_itself_has_the_same_outcomes() {
     mount().await;
     click("[data-testid='compare']").await;
-    find("[data-testid='world-a'] .board").await;
-    find("[data-testid='world-b'] .board").await;
+    find("[data-testid='world-a'] .table").await;
+    find("[data-testid='world-b'] .table").await;
     let head = text("[data-testid='outcomes'] thead").await;
     assert!(head.contains("B − A"), "{head}");
     // Compare a run with itself: every outcome must be the same.

@@ -153,7 +153,7 @@ await take("free-play", { width: 1100, height: 640 }, async (page) => {
   await page.getByText("which files survive").first().waitFor();
   await page.getByTestId("button-S1").click();
   await page.getByText("Undo, and save it").first().waitFor();
-  await page.getByTestId("server-S2").locator(".board-badge:not(.is-vacant)").waitFor();
+  await page.getByTestId("server-S2").locator(".table-badge:not(.is-vacant)").waitFor();
 });
 
 await take("website", { width: 1100, height: 640 }, async (page) => {

@@ -41,7 +41,7 @@ export function showPlaceholder(host) {
   const keep = (control) => {
     // Only one dialog can open, and only as the last click.
     const others = clicks.filter((one) => !one.hasAttribute("aria-haspopup"));
-    const isRepeated = others.includes(control) && !control.matches(".board-add, .board-count *");
+    const isRepeated = others.includes(control) && !control.matches(".table-add, .table-count *");
     clicks = isRepeated ? others : [...others, control];
     root.querySelectorAll("[data-for]").forEach((one) => one.classList.toggle("kept", clicks.some((click) => click === one)));
     announce();
@@ -69,7 +69,7 @@ export function showPlaceholder(host) {
      */
     async handOver(page) {
       const nextFrame = () => new Promise(requestAnimationFrame);
-      while (location.hash === "" && !page.querySelector(".board, [role=alert]")) {
+      while (location.hash === "" && !page.querySelector(".table, [role=alert]")) {
         await nextFrame();
       }
       const focused = root.activeElement;
@@ -81,7 +81,7 @@ export function showPlaceholder(host) {
         return;
       }
       if (dropped.files.length > 0) {
-        page.querySelector(".board")?.dispatchEvent(new DragEvent("drop", { dataTransfer: dropped, bubbles: true, composed: true, cancelable: true }));
+        page.querySelector(".table")?.dispatchEvent(new DragEvent("drop", { dataTransfer: dropped, bubbles: true, composed: true, cancelable: true }));
       }
       for (const control of clicks) {
         twinOf(page, control)?.click();

@@ -12,8 +12,8 @@ function watchLayout() {
   const faults = (globalThis.front.layoutFaults = new Set());
   const places = new WeakMap();
   const check = () => {
-    const cells = root.querySelectorAll(".board-place").length;
-    for (const control of root.querySelectorAll(".board button[data-testid], .board-add")) {
+    const cells = root.querySelectorAll(".table-place").length;
+    for (const control of root.querySelectorAll(".table button[data-testid], .table-add")) {
       const { x, y } = control.getBoundingClientRect();
       const first = places.get(control);
       if (first?.cells !== cells) {
@@ -22,8 +22,8 @@ function watchLayout() {
         faults.add(`${control.dataset.testid} moved by ${Math.round(x - first.x)}, ${Math.round(y - first.y)}`);
       }
     }
-    const trials = root.querySelector(".board-trials")?.getBoundingClientRect();
-    if (trials && trials.bottom > root.querySelector(".board-head").getBoundingClientRect().top) {
+    const trials = root.querySelector(".table-trials")?.getBoundingClientRect();
+    if (trials && trials.bottom > root.querySelector(".table-head").getBoundingClientRect().top) {
       faults.add("the list of trials covers the servers");
     }
     requestAnimationFrame(check);

@@ -14,7 +14,7 @@
     const roomBox = room.getBoundingClientRect();
     const stageBox = stage.getBoundingClientRect();
     // The rows of a table scroll, but its columns must fit.
-    const stageBottom = stage.matches('.board') ? stageBox.top + stage.scrollHeight : stageBox.bottom;
+    const stageBottom = stage.matches('.table') ? stageBox.top + stage.scrollHeight : stageBox.bottom;
     const slack = (box, by) => ({ left: box.left + by, right: box.right - by, top: box.top + by, bottom: box.bottom - by });
     const isWithin = (box, outer) => box.left >= outer.left && box.right <= outer.right && box.top >= outer.top && box.bottom <= outer.bottom;
     // The texts of the stage, as far as they are not cut by an ellipsis or left to screen readers.
@@ -26,7 +26,7 @@
       range.selectNodeContents(node);
       const style = getComputedStyle(parent);
       const box = style.overflowX === 'visible' ? range.getBoundingClientRect() : parent.getBoundingClientRect();
-      if (!node.textContent.trim() || !seen(box) || style.clipPath === 'inset(50%)' || parent.closest('.links, .rebuilt, .board-messages')) continue;
+      if (!node.textContent.trim() || !seen(box) || style.clipPath === 'inset(50%)' || parent.closest('.links, .rebuilt, .table-messages')) continue;
       const part = { box, text: node.textContent, where: 'stage' };
       // A note or a countdown hangs on the edge of its card.
       const home = parent.closest('.note, .countdown, .copy, .server, .coordinator, .client, .wall-label, .zone');
@@ -46,7 +46,7 @@
         }
       }
     }
-    if (stage.querySelector('.server, .board-server') === null) problems.push('the stage has no servers');
+    if (stage.querySelector('.server, .table-server') === null) problems.push('the stage has no servers');
     // A click on the name of a zone meets nothing else.
     for (const title of stage.querySelectorAll('.zone-name[data-target] > span')) {
       const box = title.getBoundingClientRect();

@@ -55,7 +55,7 @@ test("on a phone the runs are stacked above the table", () => withLab(PHONE, IDL
   await lab.assertAccessible();
   await lab.click("pick-setting-go");
   await lab.expectText("compare-different", "checksums");
-  await lab.locate("[data-testid=world-b] .board");
+  await lab.locate("[data-testid=world-b] .table");
   await lab.click("share");
   assert.equal(await lab.value("share-link"), lab.page.url());
 }));

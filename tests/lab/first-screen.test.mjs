@@ -25,7 +25,7 @@ test("the lab opens with few controls, and Show details brings the instruments",
 test("on a phone, every row of the table is in sight", () => withLab(withDefaultView(PHONE), "?lab", async (lab) => {
   await lab.find("table");
   const top = (selector) => document.querySelector(selector).getBoundingClientRect().top;
-  const lastRowEnds = await lab.measure(() => document.querySelector(".board-rows").getBoundingClientRect().bottom);
+  const lastRowEnds = await lab.measure(() => document.querySelector(".table-rows").getBoundingClientRect().bottom);
   assert.ok(lastRowEnds <= (await lab.measure(top, ".page > footer")));
   await lab.click("try-1");
 }));

@@ -24,7 +24,7 @@ function clippedTexts(selector) {
 function isWholeClusterVisible() {
   const stage = document.querySelector(".lesson-stage");
   const room = stage.getBoundingClientRect();
-  const boxes = [...stage.shadowRoot.querySelectorAll(".server, .board-server, .board-cell")].map((card) => card.getBoundingClientRect());
+  const boxes = [...stage.shadowRoot.querySelectorAll(".server, .table-server, .table-cell")].map((card) => card.getBoundingClientRect());
   return boxes.length > 0 && boxes.every((box) => box.width > 40 && box.top >= room.top - 1 && box.bottom <= room.bottom + 1);
 }
 

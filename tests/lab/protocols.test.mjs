@@ -53,16 +53,16 @@ test("a new cluster starts empty, shows its files and survives a reload", () => 
   await lab.click("button-S1", "menu-S2");
   // An election changes the menu, but must keep this very button.
   const crash = await lab.page.getByTestId("action-crash").elementHandle();
-  await lab.locate(".board-server[data-role=leader]");
+  await lab.locate(".table-server[data-role=leader]");
   await crash.click();
   await lab.expectText("caption", "S2 has crashed, but its disk is intact.");
-  await lab.locate(".board-server[data-role=leader]");
+  await lab.locate(".table-server[data-role=leader]");
   await lab.assertAccessible();
 
   await lab.page.reload();
   await lab.expectText("copy-S2-mine.txt", "offline");
   await lab.click("play", "file-mine.txt", "file-delete");
-  await lab.locate("body:not(:has(dialog)) .board-rows:empty");
+  await lab.locate("body:not(:has(dialog)) .table-rows:empty");
 }));
 
 test("a real database has its own names on a phone", () => withLab(PHONE, "#/labs", async (lab) => {

@@ -77,7 +77,7 @@ test("a comparison and its status are visible without scrolling", () => onEach([
   await lab.click("more", "compare");
   await lab.find("world-b");
   await lab.find("compare-summary");
-  await assertVisible(lab, screen === TABLET ? ".world .board-cell, .situation, [data-testid=compare-summary]" : ".world.a .board-cell, .situation");
+  await assertVisible(lab, screen === TABLET ? ".world .table-cell, .situation, [data-testid=compare-summary]" : ".world.a .table-cell, .situation");
 }));
 
 test("cards stay when a server loses its copies, and take their new places at once after a resize", () => withLab(LAPTOP, IDLE, async (lab) => {

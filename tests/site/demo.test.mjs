@@ -39,7 +39,7 @@ async function assertTableFitsSmallScreens(page, preview) {
     await page.setViewportSize(small);
     const width = await page.getByTestId("demo-frame").evaluate((frame) => frame.clientWidth);
     await until(() => preview.locator("html").evaluate((html, wanted) => html.clientWidth === wanted, width), "the frame is resized");
-    assert.equal(await preview.locator(".board").evaluate((board) => board.scrollHeight - board.clientHeight), 0, `at ${small.width}`);
+    assert.equal(await preview.locator(".table").evaluate((table) => table.scrollHeight - table.clientHeight), 0, `at ${small.width}`);
   }
   await page.setViewportSize(size);
 }
@@ -86,8 +86,8 @@ test("captions survive a reload, and become a story in the preview, the link and
     await says(figure.getByTestId("step-count"), /^Step 1 of 2$/);
     assert.equal(await figure.getByTestId("caption").textContent(), MARKUP);
     await figure.getByTestId("button-S2").click();
-    await says(figure.locator(".board").getByTestId("server-S2"), /killed/);
-    assert.notEqual(await figure.locator(".board").evaluate((board) => getComputedStyle(board).getPropertyValue("--servers")), "");
+    await says(figure.locator(".table").getByTestId("server-S2"), /killed/);
+    assert.notEqual(await figure.locator(".table").evaluate((table) => getComputedStyle(table).getPropertyValue("--servers")), "");
     assert.deepEqual(other.complaints, []);
     await other.close();
   }

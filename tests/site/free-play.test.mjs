@@ -82,7 +82,7 @@ test("on a phone, servers are crashed, cut off and removed by touch, and nothing
   const page = await open({ width: 390, height: 664, hasTouch: true });
   await page.getByTestId("guide-skip").tap();
   const places = () =>
-    page.locator(".board-server, .board-file, .run-bar button").evaluateAll((parts) => parts.map((part) => JSON.stringify(part.getBoundingClientRect())));
+    page.locator(".table-server, .table-file, .run-bar button").evaluateAll((parts) => parts.map((part) => JSON.stringify(part.getBoundingClientRect())));
   const before = await places();
   for (const [fault, cure] of [["Crash", "Restart S1"], ["Cut off", "Restore the links"]]) {
     await page.getByTestId("menu-S1").tap();

@@ -167,7 +167,7 @@ test("a dropped picture shows on each server that has a copy, and goes along to 
   await speedUp(page);
   await dropPicture(page, 700);
   await says(page.getByTestId("notice"), /me.png was scaled down/);
-  const widths = () => page.locator(".board-cell img").evaluateAll((images) => images.map((image) => image.naturalWidth));
+  const widths = () => page.locator(".table-cell img").evaluateAll((images) => images.map((image) => image.naturalWidth));
   await until(async () => String(await widths()) === "700,700,700", "three servers show the picture");
   await says(page.getByTestId("tally-me-scaled.jpg"), /3 copies/);
   await page.getByTestId("button-S2").click();

@@ -90,7 +90,7 @@ test("five files fit into a laptop's window, and three into a phone's", async ()
     for (let file = 3; file <= files; file++) {
       await write(page, `file-${file}`);
     }
-    const hidden = await page.locator("#front .board").evaluate((board) => board.scrollHeight - board.clientHeight);
+    const hidden = await page.locator("#front .table").evaluate((table) => table.scrollHeight - table.clientHeight);
     assert.equal(hidden, 0, `${files} files at ${size.width}×${size.height}`);
     await close(page);
   }
@@ -122,10 +122,10 @@ test("a crowded phone shows whole lines, every menu, and separate labels", async
   for (let servers = 4; servers <= 8; servers++) {
     await tap(page, "add");
     assert.ok(await page.getByTestId(`menu-S${servers}`).locator(".icon").isVisible());
-    assert.deepEqual(await page.locator("#front .board-cell > b").evaluateAll(sliced), [], `${servers} servers`);
+    assert.deepEqual(await page.locator("#front .table-cell > b").evaluateAll(sliced), [], `${servers} servers`);
   }
   await tap(page, "button-S1");
-  const notes = page.locator("#front .board-notes");
+  const notes = page.locator("#front .table-notes");
   const successor = await notes.getByText("new primary", { exact: true }).boundingBox();
   const old = await notes.getByText("was the primary").boundingBox();
   assert.ok(old.x + old.width + 2 <= successor.x, "the labels are apart");

@@ -51,7 +51,7 @@ async function watchMessage(host) {
   const places = [];
   while (places.length < 4) {
     await new Promise(requestAnimationFrame);
-    const place = host.shadowRoot.querySelector(".board-messages > *")?.getBoundingClientRect().x;
+    const place = host.shadowRoot.querySelector(".table-messages > *")?.getBoundingClientRect().x;
     if (!(place > places.at(-1))) {
       places.length = 0;
     }

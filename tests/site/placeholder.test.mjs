@@ -34,7 +34,7 @@ async function waitingPage(prepare) {
 const picture = (host) =>
   host.evaluate((element) =>
     globalThis.probe.settled(() =>
-      [...element.shadowRoot.querySelectorAll(".board-server, .board-client, .board-file, .board-cell, .board-warnings, .caption, .board-extension button, .board-lanes rect, .play, .open")].map((part) => {
+      [...element.shadowRoot.querySelectorAll(".table-server, .table-client, .table-file, .table-cell, .table-warnings, .caption, .table-extension button, .table-lanes rect, .play, .open")].map((part) => {
         const { x, y, width, height } = part.getBoundingClientRect();
         return { text: part.textContent.replaceAll(/\s/g, ""), box: [x, y, width, height] };
       }),
@@ -80,7 +80,7 @@ test("clicks are confirmed at once, and carried out in order when the program ar
   await arrive();
   await page.getByTestId("file-text").waitFor();
   await hasSaid(page.getByTestId("caption"), /^draft.txt is lost/);
-  const statuses = await page.locator(".board-server").evaluateAll((servers) => servers.map((server) => server.dataset.status));
+  const statuses = await page.locator(".table-server").evaluateAll((servers) => servers.map((server) => server.dataset.status));
   assert.deepEqual(statuses, ["killed", "up", "up", "up"]);
   await close(page);
 });

@@ -43,13 +43,13 @@ export function misplaced(host) {
   return host.evaluate(async (element) => {
     await globalThis.probe.settled();
     const frame = element.getBoundingClientRect();
-    const selector = ".server, .board-server, .board-extension button, .board-client, .client, .caption [data-testid], :is(.controls, .run-bar) :is(button, select, .button, .timeline), .toolbar :is(h1, button, a)";
+    const selector = ".server, .table-server, .table-extension button, .table-client, .client, .caption [data-testid], :is(.controls, .run-bar) :is(button, select, .button, .timeline), .toolbar :is(h1, button, a)";
     const parts = [...element.shadowRoot.querySelectorAll(selector)].filter((part) => part.getClientRects().length > 0);
     const name = (part) => part.dataset.testid ?? part.className;
     const isInside = (box, outer) =>
       box.left >= outer.left - 1 && box.right <= outer.right + 1 && box.top >= outer.top - 1 && box.bottom <= outer.bottom + 1;
     const isCut = (text) => text.scrollWidth > text.clientWidth || (!text.matches("button") && text.clientHeight > 2 * parseFloat(getComputedStyle(text).fontSize));
-    const found = [...element.shadowRoot.querySelectorAll(".board-server > :is(b, .board-role, .board-kill)")].filter(isCut).map((text) => `${text.textContent} is cut short`);
+    const found = [...element.shadowRoot.querySelectorAll(".table-server > :is(b, .table-role, .table-kill)")].filter(isCut).map((text) => `${text.textContent} is cut short`);
     for (const [index, part] of parts.entries()) {
       const box = part.getBoundingClientRect();
       // The button of a round server hangs below it.

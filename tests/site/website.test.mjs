@@ -65,7 +65,7 @@ test("the front page gets a website, whose settings, visitors and marks survive 
   await says(page.getByTestId("traffic"), /many/);
   assert.equal(await page.getByTestId("waits-for-acks").getAttribute("aria-checked"), "false");
   await until(async () => (await page.getByText("no spare capacity").count()) >= 2, "both instances are marked");
-  await until(async () => Boolean(await page.locator(".board-calls .is-call").getAttribute("d")), "calls travel");
+  await until(async () => Boolean(await page.locator(".table-calls .is-call").getAttribute("d")), "calls travel");
   await close(page);
 });
 

@@ -146,7 +146,7 @@ fn is_role_in_note(Props { card, node, button, .. }: &Props, is_narrow: bool) ->
 }
 
 fn role_class(card: &Card) -> Classes {
-    classes!("role", card.is_leader.then_some("board-badge"))
+    classes!("role", card.is_leader.then_some("table-badge"))
 }
 
 /// As many whole notes as fit, and at least one. The tooltip and screen readers have them all.

@@ -11,9 +11,9 @@ pub(super) fn columns(table: &Table, controls: Controls<'_>) -> Option<Html> {
     let add = controls.request?.reform(|_| Request::Give(ADD_SERVER));
     let backup = controls.backup.filter(|_| controls.adds_backup && table.backup_age.is_none());
     Some(html! {
-        <div class="board-extension">
+        <div class="table-extension">
             <div>
-                <button type="button" class="board-add" aria-disabled={controls.lock(&ADD_SERVER)} data-testid="add" onclick={add}>
+                <button type="button" class="table-add" aria-disabled={controls.lock(&ADD_SERVER)} data-testid="add" onclick={add}>
                     { Icon::Plus.draw() }{ "Add a server" }
                 </button>
                 if let Some(backup) = backup {
@@ -31,7 +31,7 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>, has_visitors: bool) ->
     let request = controls.request?;
     let website = table.grid.new_website().filter(|_| controls.adds_website);
     Some(html! {
-        <div class="board-below">
+        <div class="table-below">
             if let Some(onclick) = controls.write.filter(|_| has_visitors) {
                 <button type="button" class="is-quiet" aria-haspopup="dialog" data-testid="write" {onclick}>{ Icon::Pencil.draw() }{ "Write a file" }</button>
             }

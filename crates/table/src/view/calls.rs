@@ -39,7 +39,7 @@ fn paths(names: &'static [&'static str]) -> Html {
 }
 
 pub(super) fn dots() -> Html {
-    html! { <svg class="board-calls" viewBox="0 0 100 100" preserveAspectRatio="none">{ paths(&DOT_PATHS) }</svg> }
+    html! { <svg class="table-calls" viewBox="0 0 100 100" preserveAspectRatio="none">{ paths(&DOT_PATHS) }</svg> }
 }
 
 pub(super) fn chart() -> Html {
@@ -59,7 +59,7 @@ fn queue_name(service: usize, server: ServerId) -> String {
 /// The calls that wait at one instance of the service in this row.
 pub(super) fn queue(service: usize, server: ServerId) -> Html {
     html! {
-        <svg class="board-queue" viewBox={format!("0 0 {QUEUE_DOTS} 2")} preserveAspectRatio="none" aria-hidden="true">
+        <svg class="table-queue" viewBox={format!("0 0 {QUEUE_DOTS} 2")} preserveAspectRatio="none" aria-hidden="true">
             <path data-painted={queue_name(service, server)} vector-effect="non-scaling-stroke" />
         </svg>
     }

@@ -27,7 +27,7 @@ impl Face {
             <>
                 { cell_name(row) }
                 <>{ content }</>
-                if let Some(remark) = remark { <small class="board-remark">{ remark }</small> }
+                if let Some(remark) = remark { <small class="table-remark">{ remark }</small> }
             </>
         };
         Self { class, content }
@@ -40,7 +40,7 @@ fn spoken(text: &str) -> Html {
 
 /// On a phone, the cells are apart from their rows' names.
 fn cell_name(row: &FileRow) -> Html {
-    html! { <small class="board-cell-name" aria-hidden="true" translate="no">{ visible(&row.name).to_string() }</small> }
+    html! { <small class="table-cell-name" aria-hidden="true" translate="no">{ visible(&row.name).to_string() }</small> }
 }
 
 /// The line below a cell's contents.
@@ -52,7 +52,7 @@ struct Remark {
 impl Remark {
     fn draw(&self, props: &Props) -> Html {
         let Some(badge) = self.badge else { return self.text.clone().into() };
-        html! { <><span class={classes!("board-badge", props.awaits_badge.then_some("is-vacant"))}>{ badge }</span>{ format!(" {}", self.text) }</> }
+        html! { <><span class={classes!("table-badge", props.awaits_badge.then_some("is-vacant"))}>{ badge }</span>{ format!(" {}", self.text) }</> }
     }
 }
 
@@ -98,7 +98,7 @@ fn face(props: &Props, cell: &Cell) -> Face {
                 <>
                     <span class="unseen">{ words.join(", ") }</span>
                     { cell_name(row) }{ content }
-                    if let Some(remark) = &remark { <small class="board-remark" aria-hidden="true">{ remark.draw(props) }</small> }
+                    if let Some(remark) = &remark { <small class="table-remark" aria-hidden="true">{ remark.draw(props) }</small> }
                 </>
             };
             Face { class: if flaw.is_some() { "is-flawed" } else { "is-fresh" }, content }
@@ -115,7 +115,7 @@ pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
     let is_meant = is_free && meant.clone().map(Request::Give) == asked;
     let is_tried = trial.as_ref().is_some_and(|trial| trial.killed.contains(server));
     let class = classes!(
-        "board-cell",
+        "table-cell",
         class,
         is_meant.then_some(MEANT),
         is_tried.then_some("is-discounted"),
@@ -129,7 +129,7 @@ pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
     let press = asked.map(|one| request.reform(move |()| one.clone())).unwrap_or_default();
     let draggable = (row.wanted.is_some() && matches!(state, CellState::Copy { .. })).then_some("true");
     html! {
-        <div key={server.0} class="board-place" role="gridcell">
+        <div key={server.0} class="table-place" role="gridcell">
             <button type="button" tabindex="-1" {class} {draggable} aria-disabled={disabled} aria-description={visible(&row.name).to_string()} data-testid={id}
                 onclick={press.reform(drop)} ondrop={(is_free && is_dragging).then(|| press.reform(drop))}>{ content }</button>
         </div>
@@ -138,14 +138,14 @@ pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
 
 fn note(CellNote { name, value, differs }: &CellNote) -> Html {
     html! {
-        <small class={classes!("board-cell-note", differs.then_some("differs"))}>
+        <small class={classes!("table-cell-note", differs.then_some("differs"))}>
             { format!("{name}: ") }<span dir="auto" translate="no">{ value.clone() }</span>
         </small>
     }
 }
 
 fn read_only(class: Classes, id: Option<String>, content: Html) -> Html {
-    html! { <div class="board-place" role="gridcell" tabindex="-1"><div {class} data-testid={id}>{ content }</div></div> }
+    html! { <div class="table-place" role="gridcell" tabindex="-1"><div {class} data-testid={id}>{ content }</div></div> }
 }
 
 pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .. }: &Props) -> Html {
@@ -163,7 +163,7 @@ pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .
         is_kept && !row.exists() && matches!(meant, Some(Command::RestoreFile { file, .. }) if *file == row.name);
     let file = row.file;
     let class = classes!(
-        "board-cell",
+        "table-cell",
         class,
         is_meant.then_some(MEANT),
         trial.is_some().then_some("is-ignored"),
@@ -174,7 +174,7 @@ pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .
     let onclick = is_kept.then(|| backup.reform(move |_| BackupRequest::Restore(file)));
     let disabled = onclick.is_none().then_some("true");
     html! {
-        <div class="board-place" role="gridcell">
+        <div class="table-place" role="gridcell">
             <button type="button" tabindex="-1" {class} aria-disabled={disabled} aria-description={visible(&row.name).to_string()} data-testid={id} {onclick}>{ content }</button>
         </div>
     }

@@ -9,11 +9,11 @@ use crate::grid::CLIENT;
 
 pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Html {
     html! {
-        <div key="client" class="board-sender">
-            <div class="board-client">
-                <div class="board-title" aria-hidden="true">{ Icon::Laptop.draw() }<b>{ "Client" }</b>{ state(table) }</div>
+        <div key="client" class="table-sender">
+            <div class="table-client">
+                <div class="table-title" aria-hidden="true">{ Icon::Laptop.draw() }<b>{ "Client" }</b>{ state(table) }</div>
                 if let Some(onclick) = controls.write {
-                    <div><button type="button" class="board-write" aria-haspopup="dialog" data-testid="write" {onclick}>{ Icon::Pencil.draw() }{ "Write a file" }</button></div>
+                    <div><button type="button" class="table-write" aria-haspopup="dialog" data-testid="write" {onclick}>{ Icon::Pencil.draw() }{ "Write a file" }</button></div>
                 }
             </div>
             { results::draw(table) }

@@ -33,17 +33,17 @@ pub(super) fn preview(content: &Content, recent: &[Content]) -> Html {
 pub(super) fn chip(payload: &Payload, recent: &[Content]) -> Html {
     let word = |class: &'static str, text: &'static str| html! { <small {class}>{ text }</small> };
     match payload {
-        Payload::Content(content) => html! { <span class="board-chip">{ preview(content, recent) }</span> },
-        Payload::Deletion => html! { <span class="board-chip is-deletion"><b>{ "✗ delete" }</b></span> },
-        Payload::Ack => word("board-ack is-filled", "ack"),
-        Payload::Ok => word("board-ack is-filled", "ok"),
-        Payload::Role(role) => word("board-badge", role),
+        Payload::Content(content) => html! { <span class="table-chip">{ preview(content, recent) }</span> },
+        Payload::Deletion => html! { <span class="table-chip is-deletion"><b>{ "✗ delete" }</b></span> },
+        Payload::Ack => word("table-ack is-filled", "ack"),
+        Payload::Ok => word("table-ack is-filled", "ok"),
+        Payload::Role(role) => word("table-badge", role),
         Payload::Other("") => mark(payload),
-        Payload::Other(name) => word("board-chip", name),
+        Payload::Other(name) => word("table-chip", name),
     }
 }
 
 /// What stands for a payload among many.
 pub(super) fn mark(payload: &Payload) -> Html {
-    html! { <i class={classes!("board-mark", payload.is_data().then_some("is-data"))} /> }
+    html! { <i class={classes!("table-mark", payload.is_data().then_some("is-data"))} /> }
 }

@@ -45,13 +45,13 @@ pub fn draw(table: &Table) -> Html {
         let content = if transfer.is_badge() {
             chip(payload, recent)
         } else if table.has_labels() {
-            html! { <span class="board-message">{ chip(payload, recent) }{ arrow.draw() }</span> }
+            html! { <span class="table-message">{ chip(payload, recent) }{ arrow.draw() }</span> }
         } else {
             mark(payload)
         };
         html! { <div {class}>{ content }</div> }
     };
-    html! { <div class="board-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div> }
+    html! { <div class="table-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div> }
 }
 
 /// Moves the transfers to where they are now. This runs in every frame, so it bypasses Yew.
@@ -67,7 +67,7 @@ pub fn move_all(sheet: &Element, table: &Table, now: Time) {
 fn move_messages(sheet: &Element, table: &Table, now: Time) {
     let Some(layout) = Layout::of(sheet, &table.grid) else { return };
     let is_still = prefers_reduced_motion();
-    let elements = all(sheet, ".board-messages > *");
+    let elements = all(sheet, ".table-messages > *");
     // Everything is measured before anything moves, so that the browser lays the page out only once.
     let label = |(element, transfer): (&Element, &Transfer)| {
         let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { flown_share(transfer, now) });
@@ -113,12 +113,12 @@ impl<'a> Layout<'a> {
         Some(Self {
             grid,
             sheet: sheet.get_bounding_client_rect(),
-            lanes: part(".board-lanes")?,
-            rows_top: part(".board-head")?.bottom(),
+            lanes: part(".table-lanes")?,
+            rows_top: part(".table-head")?.bottom(),
             rows_bottom: sheet.parent_element()?.get_bounding_client_rect().bottom(),
-            cells: all(sheet, ":not(.board-service) > .board-file + .board-place"),
-            roles: all(sheet, ".board-role"),
-            client: Label::of(&sheet.query_selector(".board-client").ok()??),
+            cells: all(sheet, ":not(.table-service) > .table-file + .table-place"),
+            roles: all(sheet, ".table-role"),
+            client: Label::of(&sheet.query_selector(".table-client").ok()??),
         })
     }
 

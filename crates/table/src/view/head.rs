@@ -12,10 +12,10 @@ use crate::transfer::Place;
 pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Html {
     let servers = table.grid.columns.iter().map(|column| server(table, column, controls));
     html! {
-        <div class="board-head" role="row">
-            <div class="board-corner">
+        <div class="table-head" role="row">
+            <div class="table-corner">
                 <span class="unseen" role="columnheader">{ "File" }</span>
-                if table.grid.is_adjustable() { <small class="board-wanted" role="columnheader">{ if table.grid.services.is_empty() { "copies wanted" } else { "wanted" } }</small> }
+                if table.grid.is_adjustable() { <small class="table-wanted" role="columnheader">{ if table.grid.services.is_empty() { "copies wanted" } else { "wanted" } }</small> }
             </div>
             <>{ for servers }</>
             { backup_head(table, controls.backup) }
@@ -30,7 +30,7 @@ pub(super) fn frames(table: &Table) -> Html {
         html! { <div key={column.id.0} class={classes!(column_class(table, column), mark_class(table, column), highlight)} /> }
     };
     html! {
-        <div class="board-frames">
+        <div class="table-frames">
             <>{ for table.grid.columns.iter().map(frame) }</>
             if table.backup_age.is_some() { <div class="is-backup" /> }
         </div>
@@ -69,10 +69,10 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let shown_role = tried_fault(table, column).unwrap_or(role);
     let has_badge = column.is_running() && grid.is_primary(server) && !is_tried(table, column);
     let awaits_badge = table.transfers.iter().any(|one| one.is_badge() && one.to == Place::Server(server));
-    let role_class = classes!("board-role", has_badge.then_some("board-badge"), awaits_badge.then_some("is-vacant"));
+    let role_class = classes!("table-role", has_badge.then_some("table-badge"), awaits_badge.then_some("is-vacant"));
     let button = main_button(table, column, controls);
     let class = classes!(
-        "board-server",
+        "table-server",
         column_class(table, column),
         mark_class(table, column),
         column.is_narrow.then_some("is-narrow")
@@ -81,15 +81,15 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let zone = column.zone.map(|zone| format!(", {zone}")).unwrap_or_default();
     let label = format!("{name} {shown_role}{zone}");
     html! {
-        <div key={server.0} class={classes!("board-place", "is-server", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" aria-label={label} tabindex={button.is_none().then_some("-1")}>
+        <div key={server.0} class={classes!("table-place", "is-server", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" aria-label={label} tabindex={button.is_none().then_some("-1")}>
             <div {class} data-testid={format!("server-{server}")} data-status={status} data-role={role}>
-                if column.state == ServerState::Killed { { Icon::X.draw() } } else { <i class="board-light" /> }
+                if column.state == ServerState::Killed { { Icon::X.draw() } } else { <i class="table-light" /> }
                 <b translate="no">{ name.clone() }</b>
                 <small class={role_class}>{ shown_role }</small>
-                if let Some(zone) = column.zone { <small class="board-zone">{ zone.to_string() }</small> }
-                { button.unwrap_or_else(|| html! { <span class="board-kill" /> }) }
+                if let Some(zone) = column.zone { <small class="table-zone">{ zone.to_string() }</small> }
+                { button.unwrap_or_else(|| html! { <span class="table-kill" /> }) }
                 if let Some(request) = controls.request {
-                    <button type="button" tabindex="-1" class="board-more is-quiet" aria-label={format!("More for {name}")} aria-haspopup="dialog"
+                    <button type="button" tabindex="-1" class="table-more is-quiet" aria-label={format!("More for {name}")} aria-haspopup="dialog"
                         data-target={format!("server-{server}")} data-server={server.0.to_string()}
                         data-testid={format!("menu-{server}")} onclick={request.reform(move |_| Request::OpenMenu(server))}>{ Icon::EllipsisVertical.draw() }</button>
                 }
@@ -109,7 +109,7 @@ fn main_button(table: &Table, column: &Column, controls: Controls<'_>) -> Option
         Some(button) => button.onclick.clone(),
         None => controls.request?.reform(move |_| Request::Give(command.clone())),
     };
-    let class = classes!("board-kill", is_meant.then_some(MEANT), is_next.then_some("next"));
+    let class = classes!("table-kill", is_meant.then_some(MEANT), is_next.then_some("next"));
     let name = table.grid.names.label(server);
     Some(html! {
         <button type="button" tabindex="-1" {class} aria-disabled={lock} aria-label={format!("{label} {name}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
@@ -126,15 +126,15 @@ fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Optio
     };
     let name = if delay.is_some() { "Replica" } else { "Backup" };
     Some(html! {
-        <div class="board-place" role="columnheader" aria-label={format!("{name} {state}")}>
-            <div class="board-server is-backup" data-testid="backup-column">
+        <div class="table-place" role="columnheader" aria-label={format!("{name} {state}")}>
+            <div class="table-server is-backup" data-testid="backup-column">
                 { Icon::Archive.draw() }
                 <b>{ name }</b>
-                <small class="board-role">{ state.clone() }</small>
+                <small class="table-role">{ state.clone() }</small>
                 if let Some(backup) = backup {
-                    <button type="button" tabindex="-1" class="board-kill" data-testid="back-up-again" onclick={backup.reform(|_| BackupRequest::Snapshot)}>{ "Back up" }</button>
+                    <button type="button" tabindex="-1" class="table-kill" data-testid="back-up-again" onclick={backup.reform(|_| BackupRequest::Snapshot)}>{ "Back up" }</button>
                 } else {
-                    <span class="board-kill" />
+                    <span class="table-kill" />
                 }
             </div>
         </div>

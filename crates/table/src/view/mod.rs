@@ -43,7 +43,7 @@ use crate::grid::write_rules::{ChangedRule, WriteRules};
 use crate::transfer::Place;
 
 pub const STYLES: &str = concat!(
-    include_str!("board.css"),
+    include_str!("table.css"),
     include_str!("servers.css"),
     include_str!("cells.css"),
     include_str!("traffic.css"),
@@ -83,24 +83,24 @@ pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     let visitors = controls.services.and_then(|views| (views.visitors)(table, controls));
     let has_visitors = visitors.is_some();
     let class = classes!(
-        "board",
+        "table",
         (!has_count).then_some("fixed-copies"),
         table.is_client_highlighted.then_some("highlights-client")
     );
     html! {
         <>
             <FocusGrid {class} columns={lanes::widths(grid)} servers={grid.columns.len()} rows={files}>
-                <div class="board-sheet" ref={root}>
-                    <div class="board-sky">
+                <div class="table-sheet" ref={root}>
+                    <div class="table-sky">
                         <>{ visitors.unwrap_or_else(|| client::draw(table, controls)) }</>
-                        <div class="board-lanes" aria-hidden="true">{ trials::draw(table).unwrap_or_else(|| wires::draw(table)) }</div>
+                        <div class="table-lanes" aria-hidden="true">{ trials::draw(table).unwrap_or_else(|| wires::draw(table)) }</div>
                     </div>
-                    <div class="board-main">
-                        <div class="board-grid" role="grid" aria-label="Files on servers">
+                    <div class="table-main">
+                        <div class="table-grid" role="grid" aria-label="Files on servers">
                             { head::draw(table, controls) }
-                            <div class="board-body">
+                            <div class="table-body">
                                 { head::frames(table) }
-                                <div class="board-rows"><>{ controls.services.map(|views| (views.rows)(table, controls)) }</><>{ for rows }</></div>
+                                <div class="table-rows"><>{ controls.services.map(|views| (views.rows)(table, controls)) }</><>{ for rows }</></div>
                                 { notes::draw(table) }
                             </div>
                         </div>
@@ -123,9 +123,9 @@ fn foot(table: &Table) -> Html {
     // A long list scrolls.
     let tabindex = (!is_short && !warnings.is_empty()).then_some("0");
     html! {
-        <div class="board-foot">
-            <p class={classes!("board-warnings", is_short.then_some("unseen"))} {tabindex} data-testid="warnings">{ verbatim(&warnings) }</p>
-            if let Some(legend) = table.legend.clone() { <p class="board-legend" data-testid="table-legend">{ legend }</p> }
+        <div class="table-foot">
+            <p class={classes!("table-warnings", is_short.then_some("unseen"))} {tabindex} data-testid="warnings">{ verbatim(&warnings) }</p>
+            if let Some(legend) = table.legend.clone() { <p class="table-legend" data-testid="table-legend">{ legend }</p> }
         </div>
     }
 }
@@ -137,12 +137,12 @@ pub fn write_rules(rules: &WriteRules, request: &Callback<Request>) -> Html {
         request.reform(move |_| Request::Give(command.clone()))
     };
     let changed = |ChangedRule { label, reset }: &ChangedRule| {
-        html! { <button type="button" class="board-setting is-quiet" aria-label={format!("Drop the rule: {label}")} data-testid="drop-rule" onclick={gives(reset)}>{ format!("{label} ✕") }</button> }
+        html! { <button type="button" class="table-setting is-quiet" aria-label={format!("Drop the rule: {label}")} data-testid="drop-rule" onclick={gives(reset)}>{ format!("{label} ✕") }</button> }
     };
     html! {
         <>
             <>{ for rules.changed.iter().map(changed) }</>
-            <button type="button" class="board-setting is-quiet" role="switch" aria-checked={rules.waits_for_acks.to_string()} data-testid="waits-for-acks" onclick={gives(&rules.toggle)}>{ "Writes wait for acks" }</button>
+            <button type="button" class="table-setting is-quiet" role="switch" aria-checked={rules.waits_for_acks.to_string()} data-testid="waits-for-acks" onclick={gives(&rules.toggle)}>{ "Writes wait for acks" }</button>
         </>
     }
 }

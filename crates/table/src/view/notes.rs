@@ -18,7 +18,7 @@ const NAMED_SLOTS_LIMIT: usize = 3;
 /// A screen reader gets the same from the caption and from [`super::results::in_words`].
 pub(super) fn draw(table: &Table) -> Html {
     let columns = table.grid.columns.iter();
-    html! { <div class="board-notes" aria-hidden="true">{ for columns.map(|column| below(column.id, table)) }</div> }
+    html! { <div class="table-notes" aria-hidden="true">{ for columns.map(|column| below(column.id, table)) }</div> }
 }
 
 /// There is room for one note. A mark lasts, and so it comes before the end of a failover.
@@ -37,7 +37,7 @@ fn below(server: ServerId, table: &Table) -> Html {
 fn mark(server: ServerId, table: &Table) -> Option<Html> {
     let mark = table.monitor.as_ref()?.mark(server)?;
     Some(html! {
-        <small class="board-warning" data-testid={format!("mark-{server}")}>
+        <small class="table-warning" data-testid={format!("mark-{server}")}>
             <b>{ Icon::TriangleAlert.draw() }{ mark.title() }</b><span>{ mark.consequence() }</span>
         </small>
     })
@@ -48,9 +48,9 @@ fn failover(server: ServerId, grid: &Grid) -> Option<Html> {
     let role = grid.roles.leader;
     let vacancy = |badge: String| {
         html! {
-            <div class="board-failover">
-                <small class="board-badge is-vacant">{ badge }</small>
-                <small class="bad board-silence" data-testid="silence">{ "stopped answering" }</small>
+            <div class="table-failover">
+                <small class="table-badge is-vacant">{ badge }</small>
+                <small class="bad table-silence" data-testid="silence">{ "stopped answering" }</small>
             </div>
         }
     };
@@ -73,12 +73,12 @@ fn acks(AckPanel { answered, current, next, queued, .. }: &AckPanel, grid: &Grid
     let lines = [
         next.as_ref().map(|update| line("queue", update, html! { <small>{ waits }</small> })),
         current.as_ref().map(|update| {
-            let needs = html! { <small class="board-needs">{ "needs acks" }</small> };
+            let needs = html! { <small class="table-needs">{ "needs acks" }</small> };
             line("awaited-acks", update, html! { <>{ needs }{ slots(&update.slots, names) }</> })
         }),
         answered.as_ref().map(|update| line("complete-acks", update, slots(&update.slots, names))),
     ];
-    html! { <div class="board-acks">{ for lines.into_iter().flatten() }</div> }
+    html! { <div class="table-acks">{ for lines.into_iter().flatten() }</div> }
 }
 
 fn slots(slots: &[Slot], names: &Names) -> Html {
@@ -86,7 +86,7 @@ fn slots(slots: &[Slot], names: &Names) -> Html {
         let name = server.map_or_else(|| "ack".to_owned(), |server| names.label(server));
         let name = if slots.len() <= NAMED_SLOTS_LIMIT { name.as_str() } else { "" };
         let mark = if *is_filled { "✓" } else { "○" };
-        html! { <small class={classes!("board-ack", is_filled.then_some("is-filled"))}>{ format!("{mark} {name}") }</small> }
+        html! { <small class={classes!("table-ack", is_filled.then_some("is-filled"))}>{ format!("{mark} {name}") }</small> }
     };
-    html! { <span class="board-slots">{ for slots.iter().map(slot) }</span> }
+    html! { <span class="table-slots">{ for slots.iter().map(slot) }</span> }
 }

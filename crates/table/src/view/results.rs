@@ -9,7 +9,7 @@ use crate::Table;
 use crate::result::ClientResult;
 
 pub(super) fn draw(table: &Table) -> Html {
-    html! { <div class="board-results" aria-hidden="true">{ for table.results.iter().map(|one| result(one, table)) }</div> }
+    html! { <div class="table-results" aria-hidden="true">{ for table.results.iter().map(|one| result(one, table)) }</div> }
 }
 
 fn result(result: &ClientResult, table: &Table) -> Html {

@@ -58,7 +58,7 @@ pub(super) fn FileRowView(props: &Props) -> Html {
     };
     let cells: Html = row.cells.iter().map(|one| cell::on_server(props, one, *is_dragging)).collect();
     let class = classes!(
-        "board-row",
+        "table-row",
         hue(row.file),
         is_dragging.then_some("is-dragging"),
         row.has_survived.then_some("has-survived"),
@@ -67,7 +67,7 @@ pub(super) fn FileRowView(props: &Props) -> Html {
     );
     html! {
         <div {class} ref={element} role="row" {ondragstart} ondragend={move |_| is_dragging.set(false)}>
-            <div class="board-file">
+            <div class="table-file">
                 { header(props, in_trial) }
                 if props.has_count { { count(props) } }
             </div>
@@ -92,13 +92,13 @@ fn header(props: &Props, in_trial: Option<TrialVerdict>) -> Html {
     };
     let id = format!("file-{name}");
     let Some(request) = request else {
-        return html! { <div role="rowheader" tabindex="-1"><div class="board-name" data-testid={id}>{ content }</div></div> };
+        return html! { <div role="rowheader" tabindex="-1"><div class="table-name" data-testid={id}>{ content }</div></div> };
     };
     let is_meant = matches!(meant, Some(Command::Delete { file }) if *file == row.name);
     let onclick = row.request_of_name().map(|open| request.reform(move |_| open.clone()));
     html! {
         <div role="rowheader">
-            <button type="button" tabindex="-1" class={classes!("board-name", is_meant.then_some(MEANT))} aria-haspopup="dialog" data-testid={id} {onclick}>{ content }</button>
+            <button type="button" tabindex="-1" class={classes!("table-name", is_meant.then_some(MEANT))} aria-haspopup="dialog" data-testid={id} {onclick}>{ content }</button>
         </div>
     }
 }
@@ -135,10 +135,10 @@ fn tally(Props { row, names, .. }: &Props, in_trial: Option<TrialVerdict>) -> Ht
 
 /// Scrolls only the table, since a figure must not move the page around it.
 fn reveal(row: &Element) -> Option<()> {
-    let grid = row.closest(".board").ok()??;
+    let grid = row.closest(".table").ok()??;
     let part = |selector| Some(grid.query_selector(selector).ok()??.get_bounding_client_rect());
-    let top = part(".board-head")?.bottom();
-    let bottom = grid.get_bounding_client_rect().bottom() - part(".board-notes")?.height();
+    let top = part(".table-head")?.bottom();
+    let bottom = grid.get_bounding_client_rect().bottom() - part(".table-notes")?.height();
     let place = row.last_element_child()?.get_bounding_client_rect();
     let below = (place.bottom() - bottom).max(0.0).ceil();
     grid.scroll_by_with_x_and_y(0.0, below.min(place.top() - top));

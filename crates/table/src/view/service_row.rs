@@ -29,20 +29,20 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>) -> Html {
             more: service.more(),
         };
         html! {
-            <div key={service.id.0} class="board-row board-service" role="row">
-                <div class="board-file">
+            <div key={service.id.0} class="table-row table-service" role="row">
+                <div class="table-file">
                     if controls.request.is_some() {
                         <div role="rowheader">
-                            <button type="button" tabindex="-1" class="board-name" popovertarget={popover_id(service)} aria-haspopup="dialog" data-testid={format!("service-{name}")}>{ content }</button>
+                            <button type="button" tabindex="-1" class="table-name" popovertarget={popover_id(service)} aria-haspopup="dialog" data-testid={format!("service-{name}")}>{ content }</button>
                         </div>
                     } else {
-                        <div role="rowheader" tabindex="-1"><div class="board-name" data-testid={format!("service-{name}")}>{ content }</div></div>
+                        <div role="rowheader" tabindex="-1"><div class="table-name" data-testid={format!("service-{name}")}>{ content }</div></div>
                     }
                     { count.draw_in_grid(controls.request) }
                 </div>
                 <>{ for capsules }</>
                 if table.backup_age.is_some() {
-                    <div class="board-place" role="gridcell" tabindex="-1"><span class="unseen">{ "no instance" }</span></div>
+                    <div class="table-place" role="gridcell" tabindex="-1"><span class="unseen">{ "no instance" }</span></div>
                 }
             </div>
         }
@@ -108,7 +108,7 @@ fn capsule(
     let is_meant = start.as_ref().is_some_and(|(_, command)| table.advice.meant.as_ref() == Some(command));
     let is_tried = table.trials.current.as_ref().is_some_and(|trial| trial.killed.contains(&server));
     let class =
-        classes!("board-cell", "board-instance", class, is_meant.then_some(MEANT), is_tried.then_some("is-discounted"));
+        classes!("table-cell", "table-instance", class, is_meant.then_some(MEANT), is_tried.then_some("is-discounted"));
     let content = match word {
         Some(word) => html! { <>{ Icon::Globe.draw() }<b>{ word }</b>{ calls::queue(row, server) }</> },
         None if start.is_some() => {
@@ -119,12 +119,12 @@ fn capsule(
     };
     let id = format!("instance-{server}-{name}");
     if controls.request.is_none() {
-        return html! { <div key={server.0} class="board-place" role="gridcell" tabindex="-1"><div {class} data-testid={id}>{ content }</div></div> };
+        return html! { <div key={server.0} class="table-place" role="gridcell" tabindex="-1"><div {class} data-testid={id}>{ content }</div></div> };
     }
     let disabled = (word.is_none() && start.is_none()).then_some("true");
     let onclick = start.map(|(request, command)| request.reform(move |_| Request::Give(command.clone())));
     html! {
-        <div key={server.0} class="board-place" role="gridcell">
+        <div key={server.0} class="table-place" role="gridcell">
             <button type="button" tabindex="-1" {class} aria-disabled={disabled} aria-description={name} popovertarget={word.map(|_| popover_id(service))} data-testid={id} {onclick}>{ content }</button>
         </div>
     }

@@ -21,14 +21,14 @@ impl Stepper<'_> {
     /// In the grid, the arrow keys reach it instead of Tab.
     pub(super) fn draw_in_grid(&self, request: Option<&Callback<Request>>) -> Html {
         html! {
-            <div class="board-count" role="gridcell" tabindex={request.is_none().then_some("-1")}>
+            <div class="table-count" role="gridcell" tabindex={request.is_none().then_some("-1")}>
                 { self.parts(request, format!("wanted-{}", self.id), Some("-1")) }
             </div>
         }
     }
 
     pub(super) fn draw(&self, request: &Callback<Request>, value_id: &str) -> Html {
-        html! { <div class="board-count">{ self.parts(Some(request), value_id.to_owned(), None) }</div> }
+        html! { <div class="table-count">{ self.parts(Some(request), value_id.to_owned(), None) }</div> }
     }
 
     fn parts(&self, request: Option<&Callback<Request>>, value_id: String, tabindex: Option<&'static str>) -> Html {

@@ -13,7 +13,7 @@ pub(super) fn draw(table: &Table) -> Option<Html> {
     let ShownTrials { passed, current, attack } = &table.trials;
     if let Some((last, earlier)) = attack.split_last() {
         return Some(html! {
-            <div class="board-trials is-attack" data-testid="attack">
+            <div class="table-trials is-attack" data-testid="attack">
                 <>{ for earlier.iter().map(|step| html! { <small>{ step.clone() }</small> }) }</>
                 <small class={current.is_some().then_some("is-current")}>{ last.clone() }</small>
             </div>
@@ -29,7 +29,7 @@ pub(super) fn draw(table: &Table) -> Option<Html> {
     };
     let earlier = passed.len().saturating_sub(PASSED_LIMIT);
     Some(html! {
-        <div class="board-trials" data-testid="trials">
+        <div class="table-trials" data-testid="trials">
             if earlier > 0 { <small class="good">{ format!("✓ {earlier} more") }</small> }
             { for passed[earlier..].iter().chain(current).map(result) }
         </div>

@@ -33,9 +33,9 @@ pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Option<Html> {
     let old_texts = visitors.old_texts();
     Some(html! {
         <div key="visitors" role="group" aria-label="Visitors" data-testid="visitors">
-            <div class="board-sender">
-                <div class={classes!("board-client", "visitors-window", is_old.then_some("is-old"))}>
-                    <div class="board-title">{ Icon::Users.draw() }<b>{ if is_old { "Old text" } else if is_trial { "Would see" } else { "Visitors see" } }</b></div>
+            <div class="table-sender">
+                <div class={classes!("table-client", "visitors-window", is_old.then_some("is-old"))}>
+                    <div class="table-title">{ Icon::Users.draw() }<b>{ if is_old { "Old text" } else if is_trial { "Would see" } else { "Visitors see" } }</b></div>
                     <div class={classes!("visitors-page", class)} data-testid="visitors-page">{ page }</div>
                     { controls.request.map(|request| traffic(service, request)) }
                 </div>

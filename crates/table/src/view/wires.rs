@@ -23,7 +23,7 @@ pub(super) fn draw(table: &Table) -> Html {
             <svg><svg width="100%" height="100%">
                 <>{ for cut.iter().map(|ends| wire(lane(*ends), Some("is-cut"))) }</>
                 <>{ for intact.difference(&cut).map(|ends| wire(lane(*ends), None)) }</>
-                <>{ for answering.map(|server| wire(lane([Place::Client, Place::Server(*server)]), Some("board-answered"))) }</>
+                <>{ for answering.map(|server| wire(lane([Place::Client, Place::Server(*server)]), Some("table-answered"))) }</>
                 <>{ for cut.iter().map(|ends| break_in(lane(*ends), ends[0] == Place::Client)) }</>
             </svg></svg>
             if table.monitor.is_some() { { calls::dots() } }
@@ -65,7 +65,7 @@ fn break_in(Lane { start, end, y }: Lane, is_from_client: bool) -> Html {
     let x = if is_from_client { end.x } else { start.x.midpoint(end.x) };
     let y = if is_from_client { y + 14.0 } else { y };
     html! {
-        <svg class="board-break" x={percent(x)} y={percent(y)} overflow="visible" data-testid="cut-link">
+        <svg class="table-break" x={percent(x)} y={percent(y)} overflow="visible" data-testid="cut-link">
             <circle r="11" /><path d="M-5-5l10 10m0-10l-10 10" />
         </svg>
     }

@@ -158,7 +158,7 @@ impl Panel<'_> {
         html! {
             <div key={file.clone()} class="challenge-counter">
                 <span>{ "Copies of " }<b dir="auto">{ file.clone() }</b></span>
-                <div class="board-count">
+                <div class="table-count">
                     { button("−", "fewer", fewer) }
                     <b data-testid={format!("wanted-{file}")}>{ wanted }</b>
                     { button("+", "more", more) }

@@ -12,7 +12,7 @@ const PARTS: [&str; 4] = [".caption", ".request-strips", ".history-panel", ".rer
 /// The suggestion names a button, which a picture doesn't have.
 const STAGE_CONTROLS: &str = "button, .button, [data-testid=suggestion]";
 /// A table's copies and files are buttons too, and stay.
-const TABLE_CONTROLS: &str = "button:not(.board-cell, .board-name, .term), .is-free > .icon, .board-title ~ :has(.board-write), .button, [data-testid=suggestion]";
+const TABLE_CONTROLS: &str = "button:not(.table-cell, .table-name, .term), .is-free > .icon, .table-title ~ :has(.table-write), .button, [data-testid=suggestion]";
 const MARGIN: f64 = 12.0;
 
 type Take = fn(&PlayerView, &Mode) -> Option<Drawing>;
