@@ -342,10 +342,10 @@ impl<'a> Writer<'a> {
         let earlier = self.earlier_losses();
         self.name_losses(&earlier);
         // A server that has just come back may end an outage before anyone could read of it.
-        let has_settled = self.view.now >= self.action_time() + AFTER_ACTION;
+        let has_settled = self.session.given() == 0 || self.view.now >= self.action_time() + AFTER_ACTION;
         let is_stuck = |row: &FileRow| {
             let needs_help = || self.session.advice(row.file).is_some_and(|advice| advice.blocker.stops_requests());
-            !self.follows_action || !row.protocol.has_leader() || (has_settled && needs_help())
+            !row.protocol.has_leader() || (has_settled && (!self.follows_action || needs_help()))
         };
         let unavailable =
             self.files(|row| row.status == Status::Unavailable && (row.holders.is_empty() || is_stuck(row)));
@@ -411,7 +411,9 @@ impl<'a> Writer<'a> {
         }
         if self.claims.is_empty() {
             self.name_losses(&[]);
-            self.say_of_all(&self.files(|row| row.status == Status::Unavailable), Fate::Unavailable);
+            if let Some(row) = self.files(|row| row.status == Status::Unavailable).first() {
+                self.location(row);
+            }
         }
         if self.claims.is_empty() {
             self.say(ClusterFact::NoFiles);
