@@ -5,10 +5,10 @@ use std::sync::Arc;
 use gloo::events::EventListener;
 use replicarium_engine::sim::Time;
 use replicarium_scenario::Scenario;
+use replicarium_stage::style::Icon;
 use replicarium_table::opening::NOT_LOADED;
 use replicarium_table::origin;
 use wasm_bindgen::JsCast as _;
-use replicarium_stage::style::Icon;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
 

@@ -96,7 +96,8 @@ impl Advice {
             if self.wordings.is_empty() {
                 self.wordings.push(String::new());
             }
-            self.text = format!("{sentence} {}", self.text).trim().to_owned();
+            let joined = format!("{sentence} {}", self.text);
+            joined.trim().clone_into(&mut self.text);
             self.wordings.insert(0, self.text.clone());
         }
         self
