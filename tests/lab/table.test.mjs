@@ -47,7 +47,7 @@ for (const protocol of sample(PROTOCOLS, 2)) {
     await lab.expectText("tally-mine.txt", protocol === "erasure" ? "6 shards" : "3 copies");
     await lab.click("button-S1");
     await lab.expectText("copy-S1-mine.txt", "gone");
-    for (const id of ["tally-mine.txt", "copy-S3-mine.txt", "button-S3", "caption"]) {
+    for (const id of ["tally-mine.txt", "copy-S3-mine.txt", "button-S3", "headline"]) {
       await lab.until(isInSight, `${id} is in sight`, id);
     }
   }));

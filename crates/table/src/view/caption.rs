@@ -10,7 +10,7 @@ pub fn lines(caption: &Caption, draw: impl Fn(&str) -> Html) -> Html {
     let rest = caption.rest();
     html! {
         <>
-            <span class="caption-headline">{ parts_with(&caption.headline(), &draw) }</span>
+            <span class="caption-headline" data-testid="headline">{ parts_with(&caption.headline(), &draw) }</span>
             if !rest.parts.is_empty() { { " " }{ parts_with(&rest, &draw) } }
         </>
     }
