@@ -19,6 +19,7 @@ pub mod backup_task;
 pub mod caption;
 pub mod claim;
 pub mod grid;
+pub mod lines;
 pub mod model;
 pub mod monitor;
 pub mod opening;
@@ -34,4 +35,5 @@ pub mod visitors;
 pub mod wait;
 pub mod website;
 
-pub use model::{FILES_LIMIT, Overview, SERVERS_LIMIT, Table, UndoState, has_room, is_free_play, summary};
+pub use model::{FILES_LIMIT, Overview, SERVERS_LIMIT, Table, UndoState, has_room, summary};
+pub use origin::is_free_play;

@@ -4,7 +4,6 @@ use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::ledger::{ServiceTrouble, ServiceVerdict};
 use replicarium_session::Session;
 
-use crate::Table;
 use crate::grid::service::Service;
 use crate::grid::{Grid, service};
 use crate::transfer::Transfer;
@@ -68,17 +67,6 @@ impl Grid {
     }
 }
 
-impl Table {
-    /// Brings what the visitors get up to date, and nothing else. Returns whether a text has changed.
-    pub fn follow_visitors(&mut self, session: &Session) -> bool {
-        let Some(monitor) = &mut self.monitor else { return false };
-        let Some(now) = Monitor::of(session, &self.grid, &monitor.verdicts) else { return false };
-        let has_new_text = !now.visitors.has_same_text(&monitor.visitors);
-        *monitor = Monitor { has_marks: monitor.has_marks, ..now };
-        has_new_text
-    }
-}
-
 impl Monitor {
     /// None without a service.
     pub fn of(session: &Session, grid: &Grid, verdicts: &Verdicts) -> Option<Self> {
@@ -90,6 +78,14 @@ impl Monitor {
             verdicts: verdicts.clone(),
             has_marks: true,
         })
+    }
+
+    /// Brings what the visitors get up to date. Returns whether a text has changed.
+    pub(crate) fn follow_visitors(&mut self, session: &Session, grid: &Grid) -> bool {
+        let Some(now) = Self::of(session, grid, &self.verdicts) else { return false };
+        let has_new_text = !now.visitors.has_same_text(&self.visitors);
+        *self = Self { has_marks: self.has_marks, ..now };
+        has_new_text
     }
 
     pub fn without_marks(self) -> Self {

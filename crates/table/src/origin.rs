@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{BackupAction, Command};
+use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
 use crate::website;
@@ -74,4 +75,10 @@ fn is_backed_up_at_start(session: &Session) -> bool {
 
 pub fn has_workload(session: &Session) -> bool {
     session.settings().clients.iter().any(|client| client.workload.is_some())
+}
+
+/// Whether this is the front page's scenario, perhaps with other settings.
+#[must_use]
+pub fn is_free_play(scenario: &Scenario) -> bool {
+    scenario.slug == SLUG && scenario.variation.is_none()
 }

@@ -9,6 +9,7 @@ use crate::grid::failover::{BADGE_FLIGHT, Failover, FailoverPhase};
 use crate::grid::recent::last_change;
 use crate::grid::row::FileRow;
 use crate::payload::{Payload, file_of};
+use crate::time::milliseconds;
 
 /// A snapshot takes no time in the engine. Its files are shown on their way for this long afterwards.
 const BACKUP_FLIGHT: Span = Span::from_millis(20);
@@ -112,6 +113,12 @@ impl Transfer {
     pub fn brings_badge_of(&self, row: &FileRow) -> bool {
         let is_from_member = row.placed.iter().any(|server| self.from == Place::Server(*server));
         self.is_badge() && is_from_member && row.primary.map(Place::Server) == Some(self.to)
+    }
+
+    /// How much of its way it has behind it, from 0 to 1.
+    pub(crate) fn flown_share(&self, now: Time) -> f64 {
+        let flown = milliseconds(self.lost.unwrap_or(now).min(now).since(self.sent));
+        (flown / milliseconds(self.arrives.since(self.sent)).max(0.001)).min(1.0)
     }
 
     pub fn is_badge(&self) -> bool {

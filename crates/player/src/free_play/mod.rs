@@ -25,7 +25,7 @@ use replicarium_table::grid::{Grid, is_drawn, view_without_traffic};
 use replicarium_table::opening::refusal;
 use replicarium_table::trial::Trial;
 use replicarium_table::verdicts::Verdicts;
-use replicarium_table::{Table, backup, claim, origin};
+use replicarium_table::{Table, backup, claim, lines, origin};
 use serde::{Deserialize, Serialize};
 
 use self::announcer::Announcer;
@@ -468,7 +468,7 @@ impl FreePlay {
         if guide.topic.number().is_some() && matches!(advice.claims[..], [TableClaim::File(_, FileFact::Exposed)]) {
             advice = Advice::default();
         }
-        let caption = claim::fit(&claims, &mut advice, &grid.names);
+        let caption = lines::fit(&claims, &mut advice, &grid.names);
         let shown_topic = guide.shown_topic(&situation);
         self.needs_save |= guide.topic != self.picture.topic;
 

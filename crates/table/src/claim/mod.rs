@@ -3,7 +3,7 @@
 //!
 //! The [`writer`] lists the claims of a moment, and [`fit`] chooses those that its two lines have room for.
 
-mod lines;
+mod rank;
 pub mod service;
 pub mod writer;
 
@@ -15,9 +15,8 @@ use replicarium_engine::world::OperationKind;
 use replicarium_stage::scene::short_text;
 use replicarium_stage::words::{list, short_name};
 
-pub use self::lines::{caption, fit};
 use self::service::ServiceFact;
-use crate::caption::{HEADLINE_LIMIT, Tone};
+use crate::caption::{Caption, HEADLINE_LIMIT, Tone, Topic};
 use crate::grid::column::ServerState;
 use crate::grid::service::{noun, title};
 use crate::trial::{Loss, Stoppage, Trial};
@@ -202,6 +201,15 @@ fn full_or(full: String, short: String) -> String {
     if full.chars().count() <= HEADLINE_LIMIT { full } else { short }
 }
 
+/// All that the claims say, without a limit.
+pub fn caption(claims: &[TableClaim]) -> Caption {
+    let mut caption = Caption::empty(Topic::Summary);
+    for claim in claims {
+        caption.sentence(claim.tone(), &claim.sentence());
+    }
+    caption
+}
+
 impl TableClaim {
     /// Its outcome with its remark.
     pub fn sentence(&self) -> String {
@@ -209,7 +217,7 @@ impl TableClaim {
     }
 
     /// The outcome fits a headline. A line break precedes the remark.
-    fn words(&self) -> String {
+    pub(crate) fn words(&self) -> String {
         match self {
             Self::Server(server, fact) => fact.words(*server),
             Self::Servers(servers, state) => state_words(servers, *state),
@@ -223,7 +231,7 @@ impl TableClaim {
     }
 
     /// For a line that is crowded with bad news. The rows have the names and the reasons.
-    fn brief(&self) -> String {
+    pub(crate) fn brief(&self) -> String {
         match self {
             Self::Files(files, Fate::WriteLost) => format!("{} lost a write.", counted(files.len() as u64, "file")),
             Self::Files(files, fate) => fate.words(&counted(files.len() as u64, "file"), files.len()),
@@ -246,7 +254,7 @@ impl TableClaim {
             )
     }
 
-    fn tone(&self) -> Tone {
+    pub(crate) fn tone(&self) -> Tone {
         match self {
             Self::File(_, FileFact::SurvivesUnacknowledged(_))
             | Self::Attack(AttackFact::Survived { .. } | AttackFact::StaysUp { .. })

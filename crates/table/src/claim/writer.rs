@@ -14,8 +14,7 @@ use crate::grid::Grid;
 use crate::grid::column::{Column, ServerState};
 use crate::grid::row::{FileRow, Status};
 use crate::grid::write_rules::{is_toggle, waits_for_acks};
-use crate::is_free_play;
-use crate::origin::{given, has_workload};
+use crate::origin::{given, has_workload, is_free_play};
 use crate::time::AFTER_ACTION;
 use crate::verdicts::Verdicts;
 

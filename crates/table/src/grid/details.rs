@@ -18,7 +18,7 @@ use replicarium_stage::words::list;
 use super::column::{Column, ServerRole, ServerState};
 use super::row::{CellState, FileRow, Flaw, Status};
 use super::{CLIENT, Grid, lane};
-use crate::is_free_play;
+use crate::origin::is_free_play;
 
 /// The first words of a longer shard would say little about the file.
 const READABLE_SHARD_BYTES: usize = 120;

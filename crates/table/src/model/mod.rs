@@ -7,7 +7,6 @@ mod pace;
 
 use replicarium_engine::sim::{FileId, NodeId};
 use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
-use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
 pub use self::advice::UndoState;
@@ -17,6 +16,7 @@ use crate::caption::Caption;
 use crate::claim::writer::{claims, receivers};
 use crate::grid::row::FileRow;
 use crate::grid::{Grid, view_without_traffic};
+use crate::lines;
 use crate::monitor::Monitor;
 use crate::origin::given;
 use crate::result::ClientResult;
@@ -24,7 +24,6 @@ use crate::transfer::Transfer;
 use crate::trial::ShownTrials;
 use crate::verdicts::Verdicts;
 use crate::wait::Wait;
-use crate::{claim, origin};
 
 /// The table has room for so many servers.
 pub const SERVERS_LIMIT: usize = 12;
@@ -39,12 +38,6 @@ const LABELS_LIMIT: usize = 7;
 #[must_use]
 pub fn has_room(view: &View) -> bool {
     view.servers.len() <= SERVERS_LIMIT && view.ledger.rows.len() + view.services.len() <= FILES_LIMIT
-}
-
-/// Whether this is the front page's scenario, perhaps with other settings.
-#[must_use]
-pub fn is_free_play(scenario: &Scenario) -> bool {
-    scenario.slug == origin::SLUG && scenario.variation.is_none()
 }
 
 /// A table at one moment, with its advice.
@@ -129,6 +122,11 @@ impl Table {
         self.trials = trials;
     }
 
+    /// Brings what the visitors get up to date, and nothing else. Returns whether a text has changed.
+    pub fn follow_visitors(&mut self, session: &Session) -> bool {
+        self.monitor.as_mut().is_some_and(|monitor| monitor.follow_visitors(session, &self.grid))
+    }
+
     /// The messages of the services' traffic.
     pub fn dots(&self) -> &[Transfer] {
         self.monitor.as_ref().map_or(&[], |monitor| &monitor.dots)
@@ -158,7 +156,7 @@ impl Overview {
         let grid = Grid::of(session, &view);
         let monitor = Monitor::of(session, &grid, &verdicts);
         let mut advice = advice::of(session, &view, &grid, monitor.as_ref(), undo);
-        let caption = claim::fit(&claims(session, &view, &grid, &verdicts), &mut advice, &grid.names);
+        let caption = lines::fit(&claims(session, &view, &grid, &verdicts), &mut advice, &grid.names);
         let mut table = Table::new(session, &view, grid, advice, messages);
         table.monitor = monitor;
         table.legend = legend::of(&table.grid, session.description());

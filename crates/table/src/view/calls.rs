@@ -88,7 +88,7 @@ pub(super) fn paint(sheet: &Element, table: &Table, now: Time) {
 fn dots_of(table: &Table, now: Time, is_wanted: fn(&Transfer) -> bool) -> String {
     let mut outline = String::new();
     for dot in table.dots().iter().filter(|dot| is_wanted(dot)) {
-        let Point { x, y } = Lane::between(&table.grid, dot.from, dot.to).at(super::flights::flown_share(dot, now));
+        let Point { x, y } = Lane::between(&table.grid, dot.from, dot.to).at(dot.flown_share(now));
         write!(outline, "M{x:.2} {y:.2}h.01").ok();
     }
     outline

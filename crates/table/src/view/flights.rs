@@ -16,7 +16,6 @@ use super::lanes::{Lane, across, between, column};
 use super::media::prefers_reduced_motion;
 use crate::Table;
 use crate::grid::Grid;
-use crate::time::milliseconds;
 use crate::transfer::{Place, Transfer};
 
 /// The shares of a flight between a cell and the lane.
@@ -70,7 +69,7 @@ fn move_messages(sheet: &Element, table: &Table, now: Time) {
     let elements = all(sheet, ".table-messages > *");
     // Everything is measured before anything moves, so that the browser lays the page out only once.
     let label = |(element, transfer): (&Element, &Transfer)| {
-        let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { flown_share(transfer, now) });
+        let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { transfer.flown_share(now) });
         let mut label = Label { centre, ..Label::of(element) };
         label.keep_within(&layout.sheet);
         label.pass_beside(&layout.client);
@@ -86,11 +85,6 @@ fn move_messages(sheet: &Element, table: &Table, now: Time) {
         let y = 100.0 * (centre.y - layout.sheet.top()) / layout.sheet.height();
         placed::set(element, "inset", &format!("{y:.2}% auto auto {x:.2}%"));
     }
-}
-
-pub(super) fn flown_share(transfer: &Transfer, now: Time) -> f64 {
-    let flown = milliseconds(transfer.lost.unwrap_or(now).min(now).since(transfer.sent));
-    (flown / milliseconds(transfer.arrives.since(transfer.sent)).max(0.001)).min(1.0)
 }
 
 /// Where the table's parts are in the window.

@@ -5,20 +5,10 @@
 
 use replicarium_engine::notation::Names;
 
-use super::service::ServiceFact;
-use super::{ClusterFact, Fate, FileFact, ServerFact, TableClaim};
 use crate::advice::Advice;
 use crate::caption::{Caption, DETAIL_LIMIT, HEADLINE_LIMIT, Tone, Topic};
+use crate::claim::{ClusterFact, Fate, FileFact, TableClaim};
 use crate::grid::column::ServerState;
-
-/// All that the claims say, without a limit.
-pub fn caption(claims: &[TableClaim]) -> Caption {
-    let mut caption = Caption::empty(Topic::Summary);
-    for claim in claims {
-        caption.sentence(claim.tone(), &claim.sentence());
-    }
-    caption
-}
 
 /// A sentence for the second line.
 struct Detail {
@@ -91,32 +81,5 @@ fn join_advice(ranked: &mut Vec<&TableClaim>, advice: &mut Advice, caption: &mut
             advice.text = format!("{server} had its only copy: a single point of failure.");
         }
         _ => {}
-    }
-}
-
-impl TableClaim {
-    /// The lowest comes first. Claims of the same rank keep their order.
-    fn rank(&self) -> u8 {
-        match self {
-            Self::Files(_, Fate::Lost | Fate::WriteLost) => 0,
-            _ if self.tone() == Tone::Bad => 1,
-            _ if self.is_bad_news() => 2,
-            Self::Server(_, ServerFact::Silent(_))
-            | Self::Cluster(ClusterFact::Electing(_) | ClusterFact::TookOver { .. } | ClusterFact::IsFailover)
-            | Self::OfService(
-                _,
-                ServiceFact::AwaitsFailover { .. } | ServiceFact::TookOver(_) | ServiceFact::Replaced(_),
-            ) => 3,
-            _ => 4,
-        }
-    }
-
-    /// A loss, an outage and an attack's verdict with its limits are never left out.
-    fn is_essential(&self) -> bool {
-        match self {
-            Self::Attack(_) => true,
-            Self::OfService(_, fact) if fact.is_outage() => true,
-            _ => matches!(self.tone(), Tone::Bad | Tone::Strong),
-        }
     }
 }
