@@ -65,6 +65,7 @@ async function takeGuide(browser, page) {
   await page.says(byId("suggestion"), /Now replace S1/);
   await page.says(byId("server-S2"), /primary/);
   assert.equal(await browser.evaluate(underlineOf, ".term"), "underline dotted");
+  assert.equal(await browser.evaluate(underlineOf, ".table-name b"), "underline dotted");
   await page.click(byId("write"));
   await page.click(byId("file-write"));
   await page.says(byId("tally-todo.txt"), /2 copies/);

@@ -66,7 +66,8 @@ pub(super) fn of_fix(before: &Session, commands: &[Command]) -> String {
         Some(format!("{added} more {}", if added == 1 { noun.to_owned() } else { plural(noun) }))
     };
     let parts = [
-        more("server", |grid| grid.columns.iter().filter(|column| column.is_running()).count()),
+        // One that is only restarted or reconnected is there already.
+        more("server", |grid| grid.columns.len()),
         more("instance", |grid| grid.services.iter().map(Service::ready).sum()),
         more("copy", |grid| grid.files().map(|row| row.contents().count()).sum()),
     ];

@@ -7,6 +7,7 @@ use replicarium_session::Session;
 use replicarium_stage::scene::focus::{self, Focus};
 use replicarium_stage::scene::primaries;
 use replicarium_table::caption::{Caption, StoryClaim, Tone, Topic};
+use replicarium_table::grid::service::noun;
 use replicarium_table::verdicts::Verdicts;
 
 use super::beat::{Beat, Failure, Request, Update};
@@ -343,8 +344,17 @@ impl Writer<'_> {
         }
     }
 
+    fn service_of(&self, group: GroupId) -> Option<String> {
+        let world = self.session.world();
+        let mut services = world.service_names().filter_map(|name| world.describe_service(name));
+        services.find(|service| world.group_of(service.id) == Some(group)).map(|service| service.name)
+    }
+
     fn takeover(&mut self, server: ServerId, group: GroupId, epoch: Epoch) {
         let name = self.caption.claim(StoryClaim::TookOver { server, group, epoch });
+        if let Some(service) = self.service_of(group).filter(|_| !is_service(self.view)) {
+            return self.say(&format!("Failover: {name} takes over {}.", noun(&service)));
+        }
         let leader = self.roles.leader;
         let files = self.partial_takeover(server, group);
         let of_files = format!(" of {}", list(&files, 2, "files"));

@@ -306,3 +306,23 @@ fn the_wanted_number_of_copies_stays_during_a_repair() {
     }
     assert_eq!((fewest_placed, row(&session).holders.len()), (1, 2));
 }
+
+fn planned(text: &str) -> Session {
+    let scenario = Scenario::parse("demo.toml", &format!("version = 2\ncluster.servers = 3\n{text}"));
+    Session::new(&Arc::new(scenario.unwrap()), 1)
+}
+
+#[test]
+fn a_planned_kill_leaves_a_trace_only_of_the_files_that_the_server_had() {
+    let mut session = planned(
+        r#"at = [
+            { time = "100 ms", write = { file = "early.txt", text = "A" } },
+            { time = "600 ms", kill = "S3" },
+            { time = "2 s", write = { file = "late.txt", text = "B" } },
+        ]"#,
+    );
+    session.advance(session.now() + Span::from_millis(2_500));
+    let grid = Overview::of(&session).table.grid;
+    let on_third = |name| grid.row(name).unwrap().cells[2].state.clone();
+    assert_eq!([on_third("early.txt"), on_third("late.txt")], [CellState::Gone, CellState::Empty]);
+}

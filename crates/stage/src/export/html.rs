@@ -129,7 +129,13 @@ impl Writer<'_> {
             };
             let looks = format!(r#"{fill} {stroke} stroke-width="{border:.1}" stroke-dasharray="{dashes}""#);
             let is_open_below = length("border-bottom-width") == Some(0.0) && length("border-left-width") > Some(0.0);
-            if is_open_below {
+            let is_rule = length("border-bottom-width") == Some(0.0) && length("border-left-width") == Some(0.0);
+            if is_rule && border > 0.0 {
+                let left = rect.left() - self.origin.0;
+                let top = rect.top() - self.origin.1;
+                write!(self.layers[layer], r#"<path d="M{left:.1} {top:.1}h{:.1}" {looks}{faded}/>"#, rect.width())
+                    .ok()?;
+            } else if is_open_below {
                 let outline = self.arch(&rect, radius);
                 write!(self.layers[layer], r#"<path d="{outline}" {looks}{faded}/>"#).ok()?;
             } else {
@@ -138,8 +144,10 @@ impl Writer<'_> {
         }
         let struck =
             if value("text-decoration-line") == "line-through" { r#" text-decoration="line-through""# } else { "" };
+        let spacing =
+            length("letter-spacing").map(|spacing| format!(r#" letter-spacing="{spacing:.2}""#)).unwrap_or_default();
         let font = format!(
-            r#"font-weight="{}" font-size="{:.1}" font-family="{}" {}{struck}{faded}"#,
+            r#"font-weight="{}" font-size="{:.1}" font-family="{}" {}{spacing}{struck}{faded}"#,
             value("font-weight"),
             length("font-size")?,
             value("font-family"),

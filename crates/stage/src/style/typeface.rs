@@ -12,5 +12,6 @@ pub(crate) fn embedded_for(content: &str) -> String {
         return String::new();
     }
     let source = format!("url(data:font/woff2;base64,{})", STANDARD.encode(FILE));
-    format!("<style>@font-face{{font-family:'{FAMILY}';font-weight:300 900;src:{source}}}</style>")
+    let face = format!("@font-face{{font-family:'{FAMILY}';font-weight:300 900;src:{source}}}");
+    format!("<style>{face}text{{font-variant-numeric:tabular-nums}}</style>")
 }

@@ -289,7 +289,12 @@ impl FileRow {
     fn is_older_than_kill(&self, server: ServerId, session: &Session) -> bool {
         let is_declared = session.scenario().files.iter().any(|(name, ..)| *name == self.name);
         let mut earlier = given(session).rev().skip_while(|command| **command != Command::Kill { server });
-        is_declared || earlier.any(|command| matches!(command, Command::Write { file, .. } if *file == self.name))
+        // A demo's commands are in its plan, so only the events tell.
+        let is_stored =
+            |kind: &EventKind| matches!(kind, EventKind::UpdateOnDisk { server: holder, .. } if *holder == server);
+        is_declared
+            || earlier.any(|command| matches!(command, Command::Write { file, .. } if *file == self.name))
+            || session.events().about(Subject::File(self.file)).any(|event| is_stored(&event.kind))
     }
 
     /// Compares contents where they are known, because a restore gives the old contents a new version.

@@ -33,7 +33,7 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>, has_visitors: bool) ->
     Some(html! {
         <div class="table-below">
             if let Some(onclick) = controls.write.filter(|_| has_visitors) {
-                <button type="button" class="is-quiet" aria-haspopup="dialog" data-testid="write" {onclick}>{ Icon::Pencil.draw() }{ "Write a file" }</button>
+                <button type="button" aria-haspopup="dialog" data-testid="write" {onclick}>{ Icon::Pencil.draw() }{ "Write a file" }</button>
             }
             if let Some(add) = website {
                 <button type="button" class="add-website is-quiet" aria-disabled={controls.lock(&add)} data-testid="add-website"

@@ -11,8 +11,8 @@ use crate::player::mode::Mode;
 const PARTS: [&str; 4] = [".caption", ".request-strips", ".history-panel", ".rerun"];
 /// The suggestion names a button, which a picture doesn't have.
 const STAGE_CONTROLS: &str = "button, .button, [data-testid=suggestion]";
-/// A table's copies and files are buttons too, and stay.
-const TABLE_CONTROLS: &str = "button:not(.table-cell, .table-name, .term), .is-free > .icon, .table-title ~ :has(.table-write), .button, [data-testid=suggestion]";
+/// A table's copies and files are buttons too, and stay. So does the caption's second line, which gives the reason.
+const TABLE_CONTROLS: &str = "button:not(.table-cell, .table-name, .table-write, .term), .is-free > .icon, .button";
 const MARGIN: f64 = 12.0;
 
 type Take = fn(&PlayerView, &Mode) -> Option<Drawing>;
