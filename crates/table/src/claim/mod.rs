@@ -1,7 +1,7 @@
 //! What the table's caption says about a run, as data. Each claim prints its own words, so a test judges the claim and
 //! never parses English.
 //!
-//! The [`writer`] lists the claims of a moment, and [`fit`] chooses those that its two lines have room for.
+//! The [`writer`] lists the claims of a moment, and [`crate::lines::fit`] chooses those that its two lines have room for.
 
 mod rank;
 pub mod service;
