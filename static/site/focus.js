@@ -25,7 +25,7 @@ export function keepFocus(root, within = "*") {
       const twin = controls.find((one) => one.dataset.testid && one.dataset.testid === path[0].dataset.testid);
       // A second press of Enter must not kill a server or skip the guide, and a glossary term would open its definition.
       const safe = controls.filter((one) => !one.closest(".server, .table-server, .guide, .term, .term-word"));
-      const next = twin ?? safe.find((one) => one.matches(".next, .primary")) ?? safe[0];
+      const next = twin ?? safe.find((one) => one.matches(".next")) ?? safe[0];
       if (next) {
         return next.focus({ preventScroll: true });
       }

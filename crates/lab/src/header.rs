@@ -99,7 +99,7 @@ impl Component for Header {
                 <key="new">{ (!comparing && !in_course).then(|| new_cluster_button(act)) }</>
                 <button key="share" data-testid="share" title="A link, a picture or a file of this run (S)"
                     onclick={act.reform(|_| Act::Share(Page::Share))}>{ "Share" }</button>
-                <button key="more" class="icon more-open" aria-label="More" title="More" aria-expanded={is_open.to_string()} data-testid="more"
+                <button key="more" class="is-icon more-open" aria-label="More" title="More" aria-expanded={is_open.to_string()} data-testid="more"
                     onclick={ctx.link().callback(move |_| Message::More(!is_open))}>{ icon("M3 8h.01M8 8h.01M13 8h.01") }</button>
                 { menu(ctx, is_open) }
             </section>
@@ -119,7 +119,7 @@ fn menu(ctx: &Context<Header>, is_open: bool) -> Html {
         })
     };
     html! {
-        <div key="menu" class="bar-menu" hidden={!is_open}>
+        <div key="menu" class="menu bar-menu" hidden={!is_open}>
             <button data-testid="compare" aria-pressed={comparing.to_string()} title="The key M does the same" onclick={choose(|| Act::Compare(Move::Open))}>
                 { icon("M2 3h5v10H2zM9 3h5v10H9z") }{ "Compare two runs" }
             </button>
@@ -176,7 +176,7 @@ fn undo_redo_button(
         act.emit(Act::Branch(if undoes { BranchAct::Undo } else { BranchAct::Redo }));
     });
     html! {
-        <button key={slug} class={classes!("icon", "again", slug)} aria-label={name.clone()} title={format!("{name} ({keys})")} data-testid={slug}
+        <button key={slug} class={classes!("is-icon", "again", slug)} aria-label={name.clone()} title={format!("{name} ({keys})")} data-testid={slug}
             disabled={label.is_none()} {onclick}><svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path class="line" d={path} /></svg></button>
     }
 }

@@ -108,7 +108,7 @@ impl Component for AuditPane {
                 <p key="intro" class="pane-note">
                     { "The audit starts from the current moment and tries single failures, then pairs of failures, also with writes in flight. It works on copies of the cluster, so your run is not affected." }
                 </p>
-                <button key="go" class={(!running).then_some("primary")} data-testid="audit" {onclick}>{ label }</button>
+                <button key="go" class={(!running).then_some("next")} data-testid="audit" {onclick}>{ label }</button>
                 if let Some(shown) = shown {
                     <div key="shown">{ result(shown, act) }</div>
                 }
@@ -267,7 +267,7 @@ fn rows(findings: &[&Finding], shown: &Shown, act: &Callback<Act>) -> Html {
         html! {
             <li>
                 <span>{ &finding.sentence }</span>
-                <button class="quiet" aria-label={label} data-testid="show-me" {onclick}>{ "Show me" }</button>
+                <button class="is-quiet" aria-label={label} data-testid="show-me" {onclick}>{ "Show me" }</button>
             </li>
         }
     };

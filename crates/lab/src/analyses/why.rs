@@ -104,7 +104,7 @@ fn explained(explanation: &Explanation, shown: &Shown, act: &Callback<Act>) -> H
         });
         html! {
             <li key={step.event.0.to_string()}>
-                <button class="quiet" title="Go to this moment" {onclick}>{ if step.at < shown.start { "setup".to_owned() } else { labels::clock(step.at, shown.start) } }</button>
+                <button class="is-quiet" title="Go to this moment" {onclick}>{ if step.at < shown.start { "setup".to_owned() } else { labels::clock(step.at, shown.start) } }</button>
                 <span>{ &step.sentence }</span>
             </li>
         }
@@ -152,7 +152,7 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
     html! {
         <>
             <p class="pane-note">{ "The search repeats the run with other settings. A fix must also work with other seeds." }</p>
-            <button class="primary" data-testid="seek-remedy" {onclick}>{ "Find the cheapest fix" }</button>
+            <button class="next" data-testid="seek-remedy" {onclick}>{ "Find the cheapest fix" }</button>
         </>
     }
 }
@@ -170,7 +170,7 @@ fn evidence(remedy: &Remedy, act: &Callback<Act>) -> Html {
             <p class="pane-note">{ format!("{} {}", remedy.evidence.sentence, remedy.confirmation) }</p>
             if !settings.is_empty() {
                 <pre class="settings" title="You can type this line as a command" data-testid="remedy-settings">{ settings.join("\n") }</pre>
-                <button class="primary" data-testid="run-remedy" {onclick}>{ "Rerun with this fix" }</button>
+                <button class="next" data-testid="run-remedy" {onclick}>{ "Rerun with this fix" }</button>
             }
         </>
     }

@@ -80,7 +80,7 @@ impl Component for Question {
                     </ul>
                 }
                 if is_varied {
-                    <button key="original" class="quiet original" data-testid="original" onclick={back}>
+                    <button key="original" class="is-quiet original" data-testid="original" onclick={back}>
                         { "↶ Back" }<span key="rest">{ " to the original scenario" }</span>
                     </button>
                 }
@@ -125,7 +125,7 @@ fn result(index: usize, outcome: &VariationOutcome, hurry: &Callback<MouseEvent>
             <span key="sentence">
                 { sentence }
                 if matches!(outcome, VariationOutcome::Due(_)) {
-                    { " " }<button key="hurry" class="quiet hurry" data-testid="hurry" onclick={hurry.clone()}>{ "Run at 1×" }</button>
+                    { " " }<button key="hurry" class="is-quiet hurry" data-testid="hurry" onclick={hurry.clone()}>{ "Run at 1×" }</button>
                 }
             </span>
         </p>

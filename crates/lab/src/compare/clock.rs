@@ -155,9 +155,9 @@ fn controls(props: &Props) -> Html {
     html! {
         <>
             { back_and_play(*playing, act) }
-            <button key="step" class="icon" aria-label="Step to the next event in either run" title="Step to the next event in either run (→)"
+            <button key="step" class="is-icon" aria-label="Step to the next event in either run" title="Step to the next event in either run (→)"
                 data-testid="step" onclick={send(|| Act::Playback(PlaybackAct::Step))}>{ icon("M12 3v10M3 3l7 5-7 5z") }</button>
-            <button key="next" class="icon" aria-label="Go to the next difference" title="Go to the next difference (N, or Shift+N for the previous one)"
+            <button key="next" class="is-icon" aria-label="Go to the next difference" title="Go to the next difference (N, or Shift+N for the previous one)"
                 data-testid="next-difference" onclick={send(|| Act::Compare(Move::NextDifference))}>
                 { icon("M3 3l6 5-6 5zM13 2v3M13 7v2M13 11v3") }
             </button>

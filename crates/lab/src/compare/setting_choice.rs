@@ -66,7 +66,7 @@ pub(super) fn SettingChoice(Props { scenario, line, choose }: &Props) -> Html {
                     { for others().map(|choice| html! { <option value={choice.value.clone()} selected={choice == value}>{ &choice.label }</option> }) }
                 </select>
             } }</>
-            <button class="primary" data-testid="pick-setting-go">{ "Use it" }</button>
+            <button class="next" data-testid="pick-setting-go">{ "Use it" }</button>
             if let Some(error) = &*error {
                 <p class="error-message" role="alert" data-testid="choose-error">{ error }</p>
             }

@@ -58,7 +58,7 @@ pub(crate) fn form(
             if is_locked {
                 <p key="locked" class="quiet-note">{ "Locked in." }</p>
             } else {
-                <button key="lock" class="primary" type="submit" disabled={picked.is_none()} data-testid={format!("lock-{id}")}>{ submit }</button>
+                <button key="lock" class="next" type="submit" disabled={picked.is_none()} data-testid={format!("lock-{id}")}>{ submit }</button>
             }
         </form>
     }

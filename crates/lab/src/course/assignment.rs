@@ -64,7 +64,7 @@ pub(crate) fn form(typed: Option<&str>, act: &Callback<Act>) -> Html {
                 <p>{ "Each student gets a different variant of this assignment. Use the ID that your teacher has on the class list. It is saved in this browser and in your submission." }</p>
                 <label>{ "Student ID" }
                     <input ref={field} type="text" required=true maxlength={ID_LIMIT_CHARACTERS.to_string()} autocomplete="off" placeholder={typed.map(str::to_owned)} data-testid="student-id" /></label>
-                <button class="primary" type="submit" data-testid="student-submit">{ "Start" }</button>
+                <button class="next" type="submit" data-testid="student-submit">{ "Start" }</button>
             </form>
         </main>
     }

@@ -21,7 +21,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Card(Props { opened, act }: &Props) -> Html {
     let exercise = &opened.exercise;
-    let back = |label| button(label, "to-challenge", "primary", || CourseAct::InLab(false), act);
+    let back = |label| button(label, "to-challenge", "next", || CourseAct::InLab(false), act);
     names::shown(html! {
         <section class="story exercise" aria-label="Exercise" data-testid="exercise" data-step={opened.step.word()}>
             <h1 key="title" tabindex="-1">{ &exercise.title }</h1>
@@ -36,7 +36,7 @@ pub(crate) fn Card(Props { opened, act }: &Props) -> Html {
                         <h2 key="head">{ "Grading criteria" }</h2>
                         { criteria(opened) }
                         { allowance::draw(opened, act) }
-                        { button("Submit", "hand-in", "primary", || CourseAct::Exercise(ExerciseAct::Submit), act) }
+                        { button("Submit", "hand-in", "next", || CourseAct::Exercise(ExerciseAct::Submit), act) }
                         { button("Start over", "again", "", || CourseAct::Exercise(ExerciseAct::Again), act) }
                     </div>
                 } else {
@@ -95,7 +95,7 @@ pub(crate) fn hints(opened: &Opened, act: &Callback<Act>) -> Html {
                 <ol key="list">{ for all.iter().take(opened.hints).enumerate().map(|(index, hint)| html! { <li key={index}>{ hint }</li> }) }</ol>
             }
             if opened.hints < all.len() && opened.grade.as_ref().is_none_or(|grade| !grade.passed) {
-                { button(if opened.hints == 0 { "Show a hint" } else { "Show another hint" }, "hint-more", "quiet", || CourseAct::Exercise(ExerciseAct::Hint), act) }
+                { button(if opened.hints == 0 { "Show a hint" } else { "Show another hint" }, "hint-more", "is-quiet", || CourseAct::Exercise(ExerciseAct::Hint), act) }
             }
         </div>
     }

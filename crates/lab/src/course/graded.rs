@@ -72,7 +72,7 @@ pub(crate) fn draw(
                 { takeaway }
             }
             if grade.passed && opened.submitted.is_none() {
-                { for next_exercise.map(|entry| next(entry, "primary")) }
+                { for next_exercise.map(|entry| next(entry, "next")) }
             }
             if opened.submitted.is_none() {
             <div key="ways" class="ways">
@@ -166,7 +166,7 @@ fn streak_progress(opened: &Opened, act: &Callback<Act>) -> Html {
             if let Some(streak) = streak {
                 { streak }
                 if can_continue {
-                    <button key="variant" class="primary" data-testid="variant" {onclick}>{ "Next variant" }</button>
+                    <button key="variant" class="next" data-testid="variant" {onclick}>{ "Next variant" }</button>
                 }
             }
         </>

@@ -64,7 +64,7 @@ pub(super) fn whole_course(course: &Course, progress: &Progress, learner: &Learn
             { assignment }
             <div class="ways">
                 <NameField key="name" name={progress.name(learner).map(str::to_owned)} act={act.clone()} />
-                <button key="all" class={open.is_empty().then_some("primary")} data-testid="hand-in-all" onclick={hand_in(Delivery::Download)}>{ "Save all answers" }</button>
+                <button key="all" class={open.is_empty().then_some("next")} data-testid="hand-in-all" onclick={hand_in(Delivery::Download)}>{ "Save all answers" }</button>
                 <button key="text" data-testid="hand-in-text" onclick={hand_in(Delivery::Text)}>{ "Copy as text" }</button>
             </div>
         </section>

@@ -14,7 +14,7 @@ pub(crate) fn draw(question: &BackupQuestion, act: &Callback<Act>) -> Html {
             <Modal key="replace" title={REPLACE_TITLE} act={act.clone()}>
                 { replace(files) }
                 <div class="modal-actions">
-                    <button class="primary" data-testid="replace-confirm" onclick={start(BackupTask::Replace)}>{ "Replace it" }</button>
+                    <button class="next" data-testid="replace-confirm" onclick={start(BackupTask::Replace)}>{ "Replace it" }</button>
                 </div>
             </Modal>
         },
@@ -29,7 +29,7 @@ pub(crate) fn draw(question: &BackupQuestion, act: &Callback<Act>) -> Html {
                 <Modal key={preview.label()} title={RESTORE_TITLE} act={act.clone()}>
                     { restore(preview) }
                     <div class="modal-actions">
-                        <button class="primary" data-testid="restore-confirm" {onclick}>{ preview.label() }</button>
+                        <button class="next" data-testid="restore-confirm" {onclick}>{ preview.label() }</button>
                         if preview.is_of_one_file() {
                             <button data-testid="restore-all" onclick={start(BackupTask::PreviewRestore(None))}>{ "Restore all files…" }</button>
                         }

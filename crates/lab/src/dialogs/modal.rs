@@ -1,6 +1,6 @@
 //! The frame shared by all dialogs.
 
-use replicarium_player::view::modal;
+use replicarium_player::view::dialog::Dialog;
 use yew::prelude::*;
 
 use crate::act::Act;
@@ -22,21 +22,15 @@ pub(crate) struct ModalProps {
 #[function_component]
 pub(crate) fn Modal(ModalProps { title, act, children, wide, is_foreign }: &ModalProps) -> Html {
     let closed = act.reform(|()| Act::CloseDialog);
-    let content = html! {
-        <>
-            <header>
-                <h2>{ title }</h2>
-                <button class="icon quiet" aria-label="Close" onclick={closed.reform(drop)}>{ "✕" }</button>
-            </header>
-            { children.clone() }
-        </>
+    let (title, content) = if *is_foreign {
+        (title.clone(), children.clone())
+    } else {
+        (names::text(title), names::shown(children.clone()))
     };
-    let (label, content) =
-        if *is_foreign { (title.clone(), content) } else { (names::text(title), names::shown(content)) };
     let removed = |()| {
         if dom::focused().is_none_or(|element| element.tag_name() == "BODY") {
             dom::focus_later("[data-testid=stage]".to_owned());
         }
     };
-    html! { <modal::Modal {label} class={classes!("modal", wide.then_some("wide"))} {closed} {removed}>{ content }</modal::Modal> }
+    html! { <Dialog {title} is_form=true class={classes!("modal", wide.then_some("wide"))} {closed} {removed}>{ content }</Dialog> }
 }

@@ -127,7 +127,7 @@ impl Component for NewClusterDialog {
                     <p class="note">{ "The servers of a zone lose power together. The cluster starts without files, and with default settings that you can change later." }</p>
                     <div class="modal-actions">
                         <button type="button" onclick={act.reform(|_| Act::CloseDialog)}>{ "Cancel" }</button>
-                        <button type="submit" class="primary" disabled={scenario.is_err()} data-testid="cluster-create">{ "Create the cluster" }</button>
+                        <button type="submit" class="next" disabled={scenario.is_err()} data-testid="cluster-create">{ "Create the cluster" }</button>
                     </div>
                 </form>
             </Modal>

@@ -24,7 +24,7 @@ pub(crate) fn draw(saved_runs: Html, act: &Callback<Act>) -> Html {
 fn topic(topic: &Topic, act: &Callback<Act>) -> Html {
     let button = |&Example { slug, title, .. }: &Example| {
         let onclick = after_closing(act, move || Act::Restart(RestartAct::BuiltIn(slug.to_owned())));
-        html! { <button class="quiet" data-testid={format!("example-{slug}")} {onclick}>{ title }</button> }
+        html! { <button class="is-quiet" data-testid={format!("example-{slug}")} {onclick}>{ title }</button> }
     };
     html! { <details name="topic"><summary>{ topic.title }</summary>{ for topic.examples.iter().map(button) }</details> }
 }

@@ -96,7 +96,7 @@ impl Component for PartitionDialog {
                     { for directions }
                 </fieldset>
                 <div class="modal-actions">
-                    <button class="primary" data-testid="partition-cut" disabled={!is_possible}
+                    <button class="next" data-testid="partition-cut" disabled={!is_possible}
                         onclick={ctx.link().callback(|_| Message::Cut)}>{ "Cut them off" }</button>
                 </div>
             </Modal>

@@ -56,7 +56,7 @@ impl Component for Preview {
             <Modal title={name.clone()} act={act.clone()} wide=true>
                 <p class="note" data-testid="preview">{ format!("{origin} · {} · checksum {:08x}", labels::size(content.size_bytes()), content.checksum()) }</p>
                 { body }
-                <div class="modal-actions"><button class="primary" data-testid="preview-download" onclick={download}>{ "Download" }</button></div>
+                <div class="modal-actions"><button class="next" data-testid="preview-download" onclick={download}>{ "Download" }</button></div>
             </Modal>
         }
     }

@@ -31,7 +31,7 @@ fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -
             <p class="note">{ "Opening it replaces the current run. You can also store it in the cluster as an ordinary file." }</p>
             <div class="modal-actions">
                 { store(candidate, act) }
-                <button key="open" class="primary" data-testid="scenario-open" onclick={open}>{ "Open the scenario" }</button>
+                <button key="open" class="next" data-testid="scenario-open" onclick={open}>{ "Open the scenario" }</button>
             </div>
         </Modal>
     }
@@ -53,7 +53,7 @@ fn error_dialog(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> H
                 if candidate.may_be_stored {
                     { store(candidate, act) }
                 }
-                <button key="again" class="primary" data-testid="scenario-again" onclick={again}>{ "Choose another file…" }</button>
+                <button key="again" class="next" data-testid="scenario-again" onclick={again}>{ "Choose another file…" }</button>
             </div>
         </Modal>
     }

@@ -31,7 +31,7 @@ const COMMANDS: [&str; 18] = [
 pub(super) fn draw(form: &Form<'_>) -> Html {
     let is_built = form.editor.draft.kind() == Kind::Build;
     html! {
-        <section key="allowed" class="sheet" aria-labelledby="sheet-allowed">
+        <section key="allowed" class="editor-part" aria-labelledby="sheet-allowed">
             <h2 key="head" id="sheet-allowed">{ "What learners can do" }</h2>
             <p key="says">{ "Everything else is locked, with an explanation. Attempts that exceed a limit are not graded." }</p>
             <fieldset key="commands" class="allow-all">

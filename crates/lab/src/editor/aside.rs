@@ -14,7 +14,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
         <aside key="aside" class="whole" aria-label="The whole exercise">
             <h2 key="title">{ if title.is_empty() { "Your exercise" } else { title } }</h2>
             <div key="ways" class="whole-ways">
-                { form.button("Check", "check", "primary", || Message::Check) }
+                { form.button("Check", "check", "next", || Message::Check) }
                 <a key="preview" class="button" href={format!("#{PREVIEW}")} data-testid="preview">{ "Try it as a learner" }</a>
                 { form.button("Save with solutions", "save-exercise", "", || Message::Download) }
             </div>

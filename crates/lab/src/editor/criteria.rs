@@ -21,7 +21,7 @@ const AUDITED: [(&str, &str); 4] = [
 pub(super) fn draw(form: &Form<'_>) -> Html {
     let count = form.manuscript().entries("criterion").len();
     html! {
-        <section key="criteria" class="sheet" aria-labelledby="sheet-criteria">
+        <section key="criteria" class="editor-part" aria-labelledby="sheet-criteria">
             <h2 key="head" id="sheet-criteria">{ "Grading criteria" }</h2>
             <p key="says">{ "Choose conditions that are true of your run but not of others. Every attempt is graded against them." }</p>
             { offered(form) }

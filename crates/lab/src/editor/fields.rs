@@ -55,7 +55,7 @@ impl Form<'_> {
             let path = path.clone();
             change(move |manuscript| manuscript.remove(&path))
         });
-        html! { <button key="remove" type="button" class="icon quiet" aria-label={label.to_owned()} title={label.to_owned()} data-testid={test} {onclick}>{ "✕" }</button> }
+        html! { <button key="remove" type="button" class="is-icon is-quiet" aria-label={label.to_owned()} title={label.to_owned()} data-testid={test} {onclick}>{ "✕" }</button> }
     }
 
     /// A single-line text field.

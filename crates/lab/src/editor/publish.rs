@@ -21,7 +21,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
         .link
         .callback(|event: InputEvent| Message::UploadedTo(event.target_unchecked_into::<HtmlInputElement>().value()));
     html! {
-        <section key="publish" class="sheet" aria-labelledby="sheet-publish">
+        <section key="publish" class="editor-part" aria-labelledby="sheet-publish">
             <h2 id="sheet-publish">{ "Give it to learners" }</h2>
             <ol class="publish-steps">
                 <li>

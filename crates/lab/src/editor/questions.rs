@@ -12,7 +12,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
     let list = if is_lesson { "happened" } else { "question" };
     let count = form.manuscript().entries(list).len();
     html! {
-        <section key="questions" class="sheet" aria-labelledby="sheet-questions">
+        <section key="questions" class="editor-part" aria-labelledby="sheet-questions">
             <h2 key="head" id="sheet-questions">{ "Questions" }</h2>
             <p key="says">{ "You don’t write an answer key. For each answer, give the condition that makes it correct, and the simulator checks it in every variant." }</p>
             if is_lesson {

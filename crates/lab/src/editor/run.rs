@@ -25,7 +25,7 @@ const KINDS: [(Kind, &str, &str); 5] = [
 pub(super) fn draw(form: &Form<'_>) -> Html {
     let chosen = form.editor.draft.kind();
     html! {
-        <section key="run" class="sheet" aria-labelledby="sheet-run">
+        <section key="run" class="editor-part" aria-labelledby="sheet-run">
             <h2 key="head" id="sheet-run">{ "The run" }</h2>
             <fieldset key="kinds" class="roles">
                 <legend key="legend">{ "Type of exercise" }</legend>
@@ -84,7 +84,7 @@ fn current_run(form: &Form<'_>) -> Html {
                 if is_taken {
                     <span key="taken" class="taken">{ "✓ Imported" }</span>
                 } else {
-                    { form.button("Import this run", "take-run", if form.editor.draft.has_run() { "" } else { "primary" }, || Message::Take) }
+                    { form.button("Import this run", "take-run", if form.editor.draft.has_run() { "" } else { "next" }, || Message::Take) }
                 }
                 <button key="leave" type="button" data-testid="to-playground" onclick={leave}>{ "Go to the lab" }</button>
             </div>

@@ -12,7 +12,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
     let is_lesson = form.editor.draft.kind() == Kind::Lesson;
     let text = form.manuscript().said("text");
     html! {
-        <section key="texts" class="sheet" aria-labelledby="sheet-texts">
+        <section key="texts" class="editor-part" aria-labelledby="sheet-texts">
             <h2 key="head" id="sheet-texts">{ "Text" }</h2>
             { form.line("title", "Title", "At most 60 characters.") }
             { form.line("summary", "One-line summary", "") }

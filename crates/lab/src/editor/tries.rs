@@ -10,7 +10,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
     let count = |list: &str| form.manuscript().entries(list).len();
     let is_ready = form.editor.draft.has_run() && count("criterion") > 0;
     html! {
-        <section key="tries" class="sheet" aria-labelledby="sheet-tries">
+        <section key="tries" class="editor-part" aria-labelledby="sheet-tries">
             <h2 key="head" id="sheet-tries">{ "Solution and wrong attempts" }</h2>
             <p key="says">{ "These prove that the exercise can tell right from wrong. The learners’ copy leaves them out." }</p>
             <div key="solutions" class="entries">{ for (1..=count("solution")).map(|number| trial(form, "solution", number)) }</div>

@@ -33,7 +33,7 @@ impl EngineNotice {
         Some(html! {
             <div key="engine-notice" class="notice-bar" role="status" data-testid="engine-notice">
                 <span>{ text }</span>
-                <button class="icon quiet" aria-label="Dismiss the notice" data-testid="engine-notice-dismiss" {onclick}>{ "✕" }</button>
+                <button class="is-icon is-quiet" aria-label="Dismiss the notice" data-testid="engine-notice-dismiss" {onclick}>{ "✕" }</button>
             </div>
         })
     }

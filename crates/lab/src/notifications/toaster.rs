@@ -44,10 +44,10 @@ impl Toaster {
             html! { <button class="way" data-testid="toast-way" onclick={act.reform(move |_| message())}>{ &button.label }</button> }
         });
         html! {
-            <div class={classes!("toast", toast.is_error.then_some("error"))} role={if toast.is_error { "alert" } else { "status" }} data-testid="toast">
+            <div class={classes!("notice", "toast", toast.is_error.then_some("error"))} role={if toast.is_error { "alert" } else { "status" }} data-testid="toast">
                 <span>{ &toast.text }</span>
                 if let Some(button) = button { { button } }
-                <button class="icon quiet" aria-label="Dismiss" onclick={act.reform(|_| Act::DismissToast)}>{ "✕" }</button>
+                <button class="is-icon is-quiet" aria-label="Dismiss" onclick={act.reform(|_| Act::DismissToast)}>{ "✕" }</button>
             </div>
         }
     }

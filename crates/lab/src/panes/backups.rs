@@ -53,7 +53,7 @@ impl Backups {
                 let locked = locks.mark(&command);
                 let onclick = act.reform(move |_: MouseEvent| Act::Apply(command.clone()));
                 let id = format!("{}-{name}", label.to_lowercase().replace(' ', "-"));
-                html! { <button key={label} class="quiet" data-testid={id} aria-disabled={locked} {title} {onclick}>{ label }</button> }
+                html! { <button key={label} class="is-quiet" data-testid={id} aria-disabled={locked} {title} {onclick}>{ label }</button> }
             });
             html! {
                 <div key={name.clone()}>

@@ -57,7 +57,7 @@ fn button(id: String, label: String, command: Command, locks: &Locks, act: &Call
     let is_locked = locks.mark(&command);
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Apply(command.clone())));
     html! {
-        <button key={id.clone()} class="quiet" data-testid={id} aria-disabled={is_locked}
+        <button key={id.clone()} class="is-quiet" data-testid={id} aria-disabled={is_locked}
             aria-describedby={is_locked.map(|_| LOCKS_NOTE)} {onclick}>{ label }</button>
     }
 }
@@ -95,7 +95,7 @@ pub(crate) fn rot(server: ServerId, file: &str, locks: &Locks, act: &Callback<Ac
     let is_locked = locks.mark(&command);
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Apply(command.clone())));
     html! {
-        <button key="rot" class="quiet" data-testid="rot" data-file={file.to_owned()} aria-disabled={is_locked}
+        <button key="rot" class="is-quiet" data-testid="rot" data-file={file.to_owned()} aria-disabled={is_locked}
             aria-describedby={is_locked.map(|_| LOCKS_NOTE)} {onclick}
             aria-label={format!("Flip a bit of {file} on {server}")} title="Silently flips one bit on the disk">{ "Flip a bit" }</button>
     }

@@ -146,7 +146,7 @@ fn violation_item(index: usize, one: &ViolationView, protocol: Description, act:
                 <p class="noticed">{ format!("Detected at this event: {detected_at_event}") }</p>
             }
             if one.is_seekable {
-                <button class="quiet" data-testid="violation-jump" {onclick}>{ format!("Go to {}", one.clock) }</button>
+                <button class="is-quiet" data-testid="violation-jump" {onclick}>{ format!("Go to {}", one.clock) }</button>
             } else {
                 <p class="noticed">{ format!("This happened at {}, during setup.", one.clock) }</p>
             }

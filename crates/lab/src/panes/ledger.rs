@@ -227,21 +227,21 @@ fn actions(row: &LedgerRow, props: &Props) -> Html {
     let deleted = row.verdict == Verdict::Deleted;
     html! {
         <>
-            <button key="read" class="quiet" data-testid={format!("read-{}", row.name)}
+            <button key="read" class="is-quiet" data-testid={format!("read-{}", row.name)}
                 aria-disabled={locks.mark(&Command::Read { file: row.name.clone(), from: ReadFrom::Primary })}
                 onclick={send(Box::new(move || Act::Apply(Command::Read { file: read.clone(), from: ReadFrom::Primary })))}>
                 { "Read" }
             </button>
             if is_in_trouble(row, applied_twice) {
-                <button key="why" class="quiet why" data-testid={format!("why-{}", row.name)} aria-disabled={locks.marks(&Act::Analysis(AnalysisAct::Why(row.name.clone())))}
+                <button key="why" class="is-quiet why" data-testid={format!("why-{}", row.name)} aria-disabled={locks.marks(&Act::Analysis(AnalysisAct::Why(row.name.clone())))}
                     onclick={send(Box::new(move || Act::Analysis(AnalysisAct::Why(why.clone()))))}>{ "Why?" }</button>
             }
-            <button key="overwrite" class="quiet" data-testid={format!("overwrite-{}", row.name)} aria-disabled={locks.marks(&Act::Overwrite(file))}
+            <button key="overwrite" class="is-quiet" data-testid={format!("overwrite-{}", row.name)} aria-disabled={locks.marks(&Act::Overwrite(file))}
                 onclick={send(Box::new(move || Act::Overwrite(file)))}>
                 { if deleted { "Write again" } else { "Overwrite" } }
             </button>
             if !deleted {
-                <button key="delete" class="quiet" data-testid={format!("delete-{}", row.name)}
+                <button key="delete" class="is-quiet" data-testid={format!("delete-{}", row.name)}
                     aria-disabled={locks.mark(&Command::Delete { file: row.name.clone() })}
                     onclick={send(Box::new(move || Act::Apply(Command::Delete { file: delete.clone() })))}>
                     { "Delete" }
@@ -272,9 +272,9 @@ pub(crate) fn open_and_download_buttons(file_preview: &FilePreview, act: &Callba
     let what = format!("{} {}", file_preview.name, file_preview.origin);
     html! {
         <>
-            <button key="open" class="quiet" data-testid="open" data-file={file_preview.name.clone()}
+            <button key="open" class="is-quiet" data-testid="open" data-file={file_preview.name.clone()}
                 aria-label={format!("Open {what}")} onclick={open}>{ "Open" }</button>
-            <button key="download" class="quiet" data-testid="download" data-file={file_preview.name.clone()}
+            <button key="download" class="is-quiet" data-testid="download" data-file={file_preview.name.clone()}
                 aria-label={format!("Download {what}")} onclick={download}>{ "Download" }</button>
         </>
     }

@@ -85,10 +85,10 @@ impl Component for ChaosPanel {
                         <span key="when">{ format!("Chaos {} to {} s", since(began), since(until)) }</span>
                         <b key="what" class={classes!((tally.unsurvived > 0).then_some("lost"))}>{ tally.sentence() }</b>
                         if *runs {
-                            <button key="stop" class="quiet" data-testid="chaos-stop-bar"
+                            <button key="stop" class="is-quiet" data-testid="chaos-stop-bar"
                                 onclick={send(Box::new(|| Act::Apply(Command::EndChaos)))}>{ "Stop" }</button>
                         } else {
-                            <button key="again" class="quiet" data-testid="chaos-again" onclick={self.start(ctx.props())}>{ "Start again" }</button>
+                            <button key="again" class="is-quiet" data-testid="chaos-again" onclick={self.start(ctx.props())}>{ "Start again" }</button>
                         }
                     </p>
                 }
@@ -156,7 +156,7 @@ impl ChaosPanel {
         html! {
             <section key="panel" class="chaos-panel" aria-label="Chaos and workload" data-testid="chaos-panel" {onkeydown}>
                 <header key="header"><h2>{ "Chaos" }</h2>
-                    <button class="icon quiet" aria-label="Close" data-testid="chaos-close" onclick={close}>{ "✕" }</button></header>
+                    <button class="is-icon is-quiet" aria-label="Close" data-testid="chaos-close" onclick={close}>{ "✕" }</button></header>
                 <p key="says" class="pane-note">{ "Random faults, generated from the seed. Set how many times per minute each kind hits each server. A fault lasts about a second." }</p>
                 <div key="rates" class="chaos-rates">
                     { for self.rates(ctx.props()).into_iter().map(|(kind, rate)| rate_field(link, kind, rate)) }
@@ -174,7 +174,7 @@ impl ChaosPanel {
                             Callback::from(move |_: MouseEvent| act.emit(Act::Apply(Command::EndChaos)))
                         }}>{ "Stop" }</button>
                     }
-                    <button key="start" class="primary" data-testid="chaos-start" disabled={nothing} onclick={self.start(ctx.props())}>
+                    <button key="start" class="next" data-testid="chaos-start" disabled={nothing} onclick={self.start(ctx.props())}>
                         { if runs { "Start over" } else { "Start" } }</button>
                 </div>
                 <h3 key="workload">{ "Workload" }</h3>

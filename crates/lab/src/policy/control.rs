@@ -147,9 +147,9 @@ fn switch(
     let is_on = value == "true";
     let other = if is_on { "false" } else { "true" };
     html! {
-        <button key="input" type="button" class="switch" role="switch" aria-checked={is_on.to_string()} id={id.to_owned()}
+        <button key="input" type="button" class="switch is-quiet" role="switch" aria-checked={is_on.to_string()} id={id.to_owned()}
             aria-labelledby={label} aria-describedby={help} onclick={emit(change, &setting.key, other)}>
-            <i class="knob"></i><span>{ if is_on { "on" } else { "off" } }</span>
+            <span>{ if is_on { "on" } else { "off" } }</span>
         </button>
     }
 }

@@ -113,9 +113,9 @@ impl Component for Drawer {
                 <header key="header">
                     <h2>{ "Settings" }</h2>
                     <span class="protocol">{ rows::title(&ctx.props().settings, &ctx.props().scenario) }</span>
-                    <button type="button" class="quiet" data-testid="policy-reset" onclick={link.callback(|_: MouseEvent| Message::Reset)}>
+                    <button type="button" class="is-quiet" data-testid="policy-reset" onclick={link.callback(|_: MouseEvent| Message::Reset)}>
                         { "Reset" }</button>
-                    <button type="button" class="icon quiet close" aria-label="Close" data-testid="policy-close"
+                    <button type="button" class="is-icon is-quiet close" aria-label="Close" data-testid="policy-close"
                         onclick={link.callback(|_: MouseEvent| Message::Close)}>{ "✕" }</button>
                 </header>
                 <div key="groups" class="groups">
@@ -247,8 +247,8 @@ impl Drawer {
             return html! {
                 <footer key="footer" role="alert">
                     <p>{ "You have changes that are not applied yet." }</p>
-                    <button key="stay" type="button" class="quiet" data-testid="policy-stay" onclick={link.callback(|_: MouseEvent| Message::CloseAnyway(false))}>{ "Keep editing" }</button>
-                    <button key="drop" type="button" class="primary" data-testid="policy-drop" onclick={link.callback(|_: MouseEvent| Message::CloseAnyway(true))}>{ "Discard and close" }</button>
+                    <button key="stay" type="button" class="is-quiet" data-testid="policy-stay" onclick={link.callback(|_: MouseEvent| Message::CloseAnyway(false))}>{ "Keep editing" }</button>
+                    <button key="drop" type="button" class="next" data-testid="policy-drop" onclick={link.callback(|_: MouseEvent| Message::CloseAnyway(true))}>{ "Discard and close" }</button>
                 </footer>
             };
         }
@@ -292,8 +292,8 @@ impl Drawer {
                     }) }
                     <span class={matches!(self.fitted, Some(Err(_))).then_some("conflict")}>{ note }</span>
                 </p>
-                <button key="discard" type="button" class="quiet" data-testid="policy-discard" onclick={link.callback(|_: MouseEvent| Message::Discard)}>{ "Discard" }</button>
-                <button key="again" type="button" class="primary" data-testid="policy-again" disabled={matches!(self.fitted, Some(Err(_)))} onclick={link.callback(|_: MouseEvent| Message::Again)}>
+                <button key="discard" type="button" class="is-quiet" data-testid="policy-discard" onclick={link.callback(|_: MouseEvent| Message::Discard)}>{ "Discard" }</button>
+                <button key="again" type="button" class="next" data-testid="policy-again" disabled={matches!(self.fitted, Some(Err(_)))} onclick={link.callback(|_: MouseEvent| Message::Again)}>
                     { rerun }</button>
                 if !switches_protocol {
                     <button key="now" type="button" data-testid="policy-now" disabled={!only.is_empty() || !may_be_given} onclick={link.callback(|_: MouseEvent| Message::Now)}>

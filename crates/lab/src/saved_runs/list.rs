@@ -61,7 +61,7 @@ fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {
                     <button data-testid="run-download" onclick={download} aria-label={format!("Download {}", entry.title)}>{ "Download" }</button>
                 }
                 <details class="kept-delete">
-                    <summary class="button quiet" aria-label={format!("Delete {}", entry.title)}>{ "Delete" }</summary>
+                    <summary class="button is-quiet" aria-label={format!("Delete {}", entry.title)}>{ "Delete" }</summary>
                     <span class="note">{ "You can't undo that. " }</span>
                     <button data-testid="run-delete" onclick={forget}>{ "Delete it for good" }</button>
                 </details>

@@ -63,8 +63,8 @@ pub(crate) fn ViewBar(Props { view, options, heartbeats, has_table, act, childre
                     aria-pressed={options.fold.to_string()} title="Collapse periods that contain only heartbeats" onclick={on(|| SpaceTimeAct::Fold)}>
                     { if options.fold { "Hide idle ✓" } else { "Hide idle" } }</button>
                 <span key="grow" class="grow"></span>
-                <button key="out" class="icon" aria-label="Zoom out" title="Zoom out (−)" data-testid="spacetime-out" onclick={on(|| SpaceTimeAct::Zoom(false))}>{ "−" }</button>
-                <button key="in" class="icon" aria-label="Zoom in" title="Zoom in (+)" data-testid="spacetime-in" onclick={on(|| SpaceTimeAct::Zoom(true))}>{ "+" }</button>
+                <button key="out" class="is-icon" aria-label="Zoom out" title="Zoom out (−)" data-testid="spacetime-out" onclick={on(|| SpaceTimeAct::Zoom(false))}>{ "−" }</button>
+                <button key="in" class="is-icon" aria-label="Zoom in" title="Zoom in (+)" data-testid="spacetime-in" onclick={on(|| SpaceTimeAct::Zoom(true))}>{ "+" }</button>
                 <button key="export" title="Save the diagram as an SVG file" aria-label="Export SVG" data-testid="spacetime-export" onclick={on(|| SpaceTimeAct::Export)}><span class="wide">{ "Export " }</span>{ "SVG" }</button>
             } else {
                 { children.clone() }

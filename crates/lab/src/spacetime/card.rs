@@ -123,7 +123,7 @@ pub(crate) fn EventCard(Props { details, act }: &Props) -> Html {
         let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::SpaceTime(SpaceTimeAct::Pin(Some(event)))));
         html! {
             <li key={event.0} class={is_selected.then_some("it")} aria-current={is_selected.then_some("true")}>
-                <button class="quiet" title="Select this event" {onclick}><time>{ clock.clone() }</time></button>
+                <button class="is-quiet" title="Select this event" {onclick}><time>{ clock.clone() }</time></button>
                 <i aria-hidden="true"></i>
                 <span>{ sentence.clone() }</span>
             </li>

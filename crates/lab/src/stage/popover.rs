@@ -108,7 +108,7 @@ impl Component for Popover {
                 <header key="head">
                     <b title={menu.title.clone()}>{ title }</b>
                     <span>{ menu.about }</span>
-                    <button class="icon quiet" aria-label="Close" onclick={close}>{ "✕" }</button>
+                    <button class="is-icon is-quiet" aria-label="Close" onclick={close}>{ "✕" }</button>
                 </header>
                 <div key="sections" class="sections">
                     { for menu.sections.into_iter().filter(|section| !section.items.is_empty())

@@ -92,7 +92,7 @@ pub(crate) fn heat_map_toggle(scene: &Scene, adjustments: &Adjustments, act: &Ca
 pub(crate) fn reset(act: &Callback<Act>) -> Html {
     let onclick = act.reform(|_: MouseEvent| Act::Arrange(Move::Reset));
     html! {
-        <button key="reset" class="icon reset" data-testid="reset-arrangement" aria-label="Reset the layout of servers and zones"
+        <button key="reset" class="is-icon reset" data-testid="reset-arrangement" aria-label="Reset the layout of servers and zones"
             title="Reset the layout of servers and zones" {onclick}>{ "↺" }</button>
     }
 }

@@ -26,7 +26,7 @@ pub(crate) fn draw(session: &Session, act: &Callback<Act>) -> Option<Html> {
             <p><b>{ "The run has reached its size limit. " }</b>{ "Go back and try something else, or start over." }
                 <small>{ labels::sentence(&full.to_string()) }</small></p>
             if back < now {
-                <button key="back" class="primary" data-testid="full-back" onclick={send(Box::new(move || Act::Playback(PlaybackAct::Seek(back))))}>{ "Go back" }</button>
+                <button key="back" class="next" data-testid="full-back" onclick={send(Box::new(move || Act::Playback(PlaybackAct::Seek(back))))}>{ "Go back" }</button>
             }
             <button key="again" data-testid="full-again" onclick={send(Box::new(move || Act::Restart(RestartAct::WithSeed(seed))))}>{ "Start over" }</button>
         </div>

@@ -141,9 +141,9 @@ pub(crate) fn back_and_play(playing: bool, act: &Callback<Act>) -> Html {
     let toggle = act.reform(|_: MouseEvent| Act::Playback(PlaybackAct::TogglePlay));
     html! {
         <>
-            <button key="back" class="icon" aria-label="Back to the start" title="Back to the start (Home)" data-testid="back"
+            <button key="back" class="is-icon" aria-label="Back to the start" title="Back to the start (Home)" data-testid="back"
                 onclick={to_start}>{ icon("M4 3v10M13 3 6 8l7 5z") }</button>
-            <button key="play" class="icon play" aria-label={if playing { "Pause" } else { "Play" }} data-testid="play"
+            <button key="play" class="is-icon play" aria-label={if playing { "Pause" } else { "Play" }} data-testid="play"
                 title="Play or pause (Space)" data-playing={playing.to_string()} onclick={toggle}>
                 { icon(if playing { "M5.5 3.5v9M10.5 3.5v9" } else { "M5 3l8 5-8 5z" }) }
             </button>
@@ -184,7 +184,7 @@ fn step(stop: Stop, hidden_stop: Option<Stop>, searching: bool, act: &Callback<A
         if searching { ("Stop searching".to_owned(), "M4 4h8v8H4z") } else { (name.clone(), "M12 3v10M3 3l7 5-7 5z") };
     html! {
         <>
-            <button key="step" class={classes!("icon", searching.then_some("searching"))} aria-label={label.clone()} title={format!("{label} (→)")}
+            <button key="step" class={classes!("is-icon", searching.then_some("searching"))} aria-label={label.clone()} title={format!("{label} (→)")}
                 data-testid="step" {onclick}>{ icon(path) }</button>
             <select key="stop" class="stop instrument" aria-label="Step target" title="Where the step button stops" data-testid="stop" {onchange}>
                 { for Stop::ALL.into_iter().filter(|each| Some(*each) != hidden_stop || *each == stop).map(|each| html! {

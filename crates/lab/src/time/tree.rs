@@ -153,12 +153,12 @@ impl Tree {
                     if self.naming == Some(id) {
                         { self.name_field(ctx, branch_row) }
                     } else {
-                        <button key="switch" class="quiet branch-switch" aria-current={branch_row.is_current.then_some("true")} onclick={switch} title={branch_row.name.clone()}>
+                        <button key="switch" class="is-quiet branch-switch" aria-current={branch_row.is_current.then_some("true")} onclick={switch} title={branch_row.name.clone()}>
                             <i class="ring" aria-hidden="true"></i><b dir="auto">{ &branch_row.name }</b>
                             if let Some(from) = from { <small>{ from }</small> }
                         </button>
                     }
-                    <button key="menu" class="icon quiet" aria-label={format!("Rename, compare or delete the branch {}", branch_row.name)} aria-expanded={is_open.to_string()}
+                    <button key="menu" class="is-icon is-quiet" aria-label={format!("Rename, compare or delete the branch {}", branch_row.name)} aria-expanded={is_open.to_string()}
                         data-branch-menu={number} onclick={open}>{ "⋯" }</button>
                     if is_open {
                         { menu(ctx, branch_row) }

@@ -1,26 +1,35 @@
-//! A modal dialog of the front page.
+//! The modal dialog of every page, with its title and its Close button.
 
 use replicarium_table::view::verbatim::verbatim;
 use yew::prelude::*;
 
 use super::modal::Modal;
 
-#[derive(PartialEq, Properties)]
-pub(super) struct Props {
-    pub(super) title: AttrValue,
+/// The properties of a [`Dialog`].
+#[derive(Debug, PartialEq, Properties)]
+pub struct Props {
+    /// Its heading.
+    pub title: AttrValue,
+    /// The classes of its element.
     #[prop_or_default]
-    pub(super) class: Classes,
+    pub class: Classes,
     /// A stray click beside a form must not discard what was typed.
     #[prop_or_default]
-    pub(super) is_form: bool,
-    pub(super) closed: Callback<()>,
-    pub(super) children: Html,
+    pub is_form: bool,
+    /// Asks the owner to remove it.
+    pub closed: Callback<()>,
+    /// Called once the dialog is removed and the focus is restored.
+    #[prop_or_default]
+    pub removed: Callback<()>,
+    /// Its content.
+    pub children: Html,
 }
 
+/// A dialog that is open for as long as it is drawn.
 #[function_component]
-pub(super) fn Dialog(Props { title, class, is_form, closed, children }: &Props) -> Html {
+pub fn Dialog(Props { title, class, is_form, closed, removed, children }: &Props) -> Html {
     html! {
-        <Modal label={title} class={class.clone()} {closed} has_closing_backdrop={!is_form}>
+        <Modal label={title} class={class.clone()} {closed} {removed} has_closing_backdrop={!is_form}>
             <div class="sheet">
                 <div class="title">
                     <h2>{ verbatim(title) }</h2>

@@ -4,7 +4,7 @@
 pub mod backup_question;
 mod copy_field;
 mod database;
-mod dialog;
+pub mod dialog;
 mod edits;
 pub mod embedded;
 mod examples;
@@ -17,7 +17,7 @@ mod history;
 pub mod keyboard;
 mod lab_link;
 mod loading;
-pub mod modal;
+mod modal;
 mod pictures;
 pub(crate) mod player;
 mod presenting;

@@ -1,30 +1,30 @@
-//! The browser's modal dialog, which traps the focus and closes on Escape. The lab's dialogs use it too.
+//! The browser's modal dialog, which traps the focus and closes on Escape.
 
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
 /// The properties of a [`Modal`].
 #[derive(Debug, PartialEq, Properties)]
-pub struct Props {
+pub(super) struct Props {
     /// Its name for a screen reader.
-    pub label: AttrValue,
+    pub(super) label: AttrValue,
     /// The classes of its element.
-    pub class: Classes,
+    pub(super) class: Classes,
     /// Asks the owner to remove it.
-    pub closed: Callback<()>,
+    pub(super) closed: Callback<()>,
     /// Whether a click beside it closes it.
     #[prop_or_default]
-    pub has_closing_backdrop: bool,
+    pub(super) has_closing_backdrop: bool,
     /// Called once the dialog is removed and the focus is restored.
     #[prop_or_default]
-    pub removed: Callback<()>,
+    pub(super) removed: Callback<()>,
     /// Its content.
-    pub children: Html,
+    pub(super) children: Html,
 }
 
 /// A dialog that is open for as long as it is drawn.
 #[derive(Debug, Default)]
-pub struct Modal {
+pub(super) struct Modal {
     node: NodeRef,
 }
 

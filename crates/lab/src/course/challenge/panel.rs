@@ -125,7 +125,7 @@ impl Panel<'_> {
                     Choice::Pick(node) if verb.name == "partition" => Some(picked.contains(node).to_string()),
                     _ => None,
                 };
-                let class = matches!(choice, Choice::Give(Command::Partition { .. })).then_some("primary");
+                let class = matches!(choice, Choice::Give(Command::Partition { .. })).then_some("next");
                 let onclick = self.send.reform(move |_| Message::Choose(choice.clone()));
                 html! { <button key={label.clone()} {class} aria-pressed={is_pressed} {onclick}>{ &label }</button> }
             };
@@ -205,7 +205,7 @@ impl Panel<'_> {
                 <p class="quiet-note" data-testid="allowance">{ notes.join(" ") }</p>
                 if !session.commands().is_empty() {
                     <ol aria-label="Your commands" data-testid="given">{ for session.commands().iter().enumerate().map(line) }</ol>
-                    { self.own_button("Undo", "undo", "quiet", Message::Undo) }
+                    { self.own_button("Undo", "undo", "is-quiet", Message::Undo) }
                 }
             </div>
         }
@@ -249,15 +249,15 @@ impl Panel<'_> {
                     // It stays, so that it keeps the focus.
                     <button key="hand-in" aria-disabled="true">{ "Submit" }</button>
                 } else if is_reviewed {
-                    { self.own_button("Back to your run", "aside-end", if opened.grade.as_ref().is_some_and(|grade| grade.passed) { "" } else { "primary" }, Message::EndReview) }
+                    { self.own_button("Back to your run", "aside-end", if opened.grade.as_ref().is_some_and(|grade| grade.passed) { "" } else { "next" }, Message::EndReview) }
                 } else {
-                    { button("Submit", "hand-in", if is_graded { "" } else { "primary" }, || CourseAct::Exercise(ExerciseAct::Submit), act) }
+                    { button("Submit", "hand-in", if is_graded { "" } else { "next" }, || CourseAct::Exercise(ExerciseAct::Submit), act) }
                 }
                 if exercise.kind == Kind::Build && challenge.design.conflict.is_none() && !is_grading {
                     { self.own_button(test, "test-design", "", Message::ToggleTest) }
                 }
                 if (is_changed || challenge.design.conflict.is_some()) && !is_grading {
-                    { button("Start over", "again", "quiet", || CourseAct::Exercise(ExerciseAct::Again), act) }
+                    { button("Start over", "again", "is-quiet", || CourseAct::Exercise(ExerciseAct::Again), act) }
                 }
             </div>
         }

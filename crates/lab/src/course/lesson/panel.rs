@@ -15,9 +15,9 @@ use crate::markdown::{markdown, plain};
 /// The ID of a step's main text, which a screen reader reads when the step gets the focus.
 const LEAD: &str = "lesson-lead";
 
-/// The primary button is the next step.
+/// The highlighted button is the next step.
 fn next_key(class: &str) -> Option<&'static str> {
-    class.contains("primary").then_some(NEXT_KEY)
+    class.contains("next").then_some(NEXT_KEY)
 }
 
 pub(super) struct Panel<'a> {
@@ -147,7 +147,7 @@ impl Panel<'_> {
                 </div>
                 <div class="lesson-way">
                     if self.has_task() {
-                        { self.course_button("Try it yourself", "go-on", "primary", || CourseAct::Exercise(ExerciseAct::NextStep)) }
+                        { self.course_button("Try it yourself", "go-on", "next", || CourseAct::Exercise(ExerciseAct::NextStep)) }
                     } else {
                         { self.next_exercise(true) }
                     }
@@ -168,15 +168,15 @@ impl Panel<'_> {
             }
         });
         // A button that has no use now keeps its place, so that the others don't move.
-        let quiet = |is_useful| if is_useful { "quiet" } else { "quiet is-unused" };
+        let quiet = |is_useful| if is_useful { "is-quiet" } else { "is-quiet is-unused" };
         html! {
             <>
                 <div id={LEAD}>{ markdown(&task.text) }</div>
                 <>{ verdict::goals(playback) }</>
                 <div class="lesson-moves" data-testid="moves" data-solved={is_solved.to_string()}>{ for moves }</div>
                 <div class="lesson-extras">
-                    { self.course_button("Explanation", "step-why", "quiet", || CourseAct::Exercise(ExerciseAct::Back(Step::Why))) }
-                    if task.hint.is_some() { { self.button("Show a hint", "hint-more", "quiet", Message::Hint) } }
+                    { self.course_button("Explanation", "step-why", "is-quiet", || CourseAct::Exercise(ExerciseAct::Back(Step::Why))) }
+                    if task.hint.is_some() { { self.button("Show a hint", "hint-more", "is-quiet", Message::Hint) } }
                     { self.button("Start over", "task-reset", quiet(playback.chosen().is_some()), Message::RestartTask) }
                     { self.button("Skip ahead", "to-bound", quiet(playback.run.is_moving()), Message::Skip) }
                 </div>
@@ -185,7 +185,7 @@ impl Panel<'_> {
                 }
                 <div class="lesson-way">
                     if let Some(label) = playback.move_pause().and_then(|pause| pause.action.as_deref()) {
-                        { self.button(label, "resume-move", "primary", Message::ResumeMove) }
+                        { self.button(label, "resume-move", "next", Message::ResumeMove) }
                     } else {
                         { self.next_exercise(is_solved) }
                     }
@@ -196,13 +196,13 @@ impl Panel<'_> {
 
     /// The links to the next lesson and to the lesson's challenge.
     fn next_exercise(&self, is_due: bool) -> Html {
-        let class = classes!("button", is_due.then_some("primary"));
+        let class = classes!("button", is_due.then_some("next"));
         html! {
             <>
                 if let Some(entry) = &self.props.next_exercise {
                     <a {class} aria-keyshortcuts={is_due.then_some(NEXT_KEY)} data-testid="onward" href={address(Some(&entry.id))}>{ next_exercise_label(entry) }</a>
                 } else {
-                    { self.course_button("Finish", "finish", if is_due { "primary" } else { "" }, || CourseAct::Map) }
+                    { self.course_button("Finish", "finish", if is_due { "next" } else { "" }, || CourseAct::Map) }
                 }
                 if is_due && let Some(id) = self.props.challenge.as_deref() {
                     <a class="button" data-testid="open-challenge" href={address(Some(id))}>{ "Try the challenge" }</a>

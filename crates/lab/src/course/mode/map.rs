@@ -94,7 +94,7 @@ fn built_in(state: &CourseState, act: &Callback<Act>) -> Html {
     }
     let act = act.clone();
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Course(CourseAct::OpenBuiltIn)));
-    html! { <button key="built-in" class="quiet" data-testid="built-in" {onclick}>{ "Open the built-in course" }</button> }
+    html! { <button key="built-in" class="is-quiet" data-testid="built-in" {onclick}>{ "Open the built-in course" }</button> }
 }
 
 /// After a failed download, the address still names what the student wanted.
@@ -216,7 +216,7 @@ fn continue_link(state: &CourseState, course: &Course) -> Html {
     html! {
         <div key="go-on" class="go-on">
             <span key="what"><b>{ &entry.title }</b><small>{ status }</small></span>
-            <a key="go" class="button primary" href={address(Some(&entry.id))} data-testid="course-go-on">{ label }</a>
+            <a key="go" class="button next" href={address(Some(&entry.id))} data-testid="course-go-on">{ label }</a>
         </div>
     }
 }

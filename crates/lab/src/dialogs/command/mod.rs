@@ -252,7 +252,7 @@ impl Component for CommandDialog {
                         <p key="locks" class="note">{ note }</p>
                     }
                     <div key="actions" class="modal-actions">
-                        <button type="submit" class="primary" data-testid="command-submit">{ "Run" }<kbd>{ "↵" }</kbd></button>
+                        <button type="submit" class="next" data-testid="command-submit">{ "Run" }<kbd>{ "↵" }</kbd></button>
                     </div>
                     { self.examples(ctx, "Commands", "commands", commands) }
                     { self.examples(ctx, "Settings", "settings", settings) }
@@ -321,7 +321,7 @@ impl CommandDialog {
                         let onclick = ctx.link().callback(move |_: MouseEvent| Message::Try(tried.clone()));
                         html! {
                             <li key={line.to_string()}>
-                                <button type="button" class="quiet" aria-disabled={locked} {onclick}>
+                                <button type="button" class="is-quiet" aria-disabled={locked} {onclick}>
                                     <code>{ line }</code><span>{ meaning }</span>
                                 </button>
                             </li>

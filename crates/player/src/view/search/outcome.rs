@@ -10,7 +10,7 @@ use crate::search::verdict;
 use crate::story::in_plain_words;
 
 fn button(id: &'static str, label: String, is_next: bool, input: Input, send: &Callback<Input>) -> Html {
-    let class = is_next.then_some("next primary");
+    let class = is_next.then_some("next");
     html! { <button type="button" {class} data-testid={id} onclick={send.reform(move |_| input)}>{ label }</button> }
 }
 

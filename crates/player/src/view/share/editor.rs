@@ -183,7 +183,7 @@ impl Component for Editor {
                     }
                     if !self.own.draft.steps.is_empty() { { Page::Preview.button(&open) }{ Page::Share.button(&open) } }
                     if !is_new_step {
-                        <button type="button" class="next primary" data-testid="demo-continue" ref={self.main_control.clone()}
+                        <button type="button" class="next" data-testid="demo-continue" ref={self.main_control.clone()}
                             onclick={props.close.reform(drop)}>{ "Back to the run" }</button>
                     }
                 </div>
@@ -239,7 +239,7 @@ impl Editor {
                     ref={self.main_control.clone()} oninput={ctx.link().callback(|event| Message::Type(typed(&event)))} {onkeydown} />
                 <div class="share-row">
                     <p id="caption-hint" {class} role="status" data-testid="caption-hint">{ obstacle.unwrap_or_else(|| hint.to_owned()) }</p>
-                    <button type="button" class="next primary" data-testid="caption-add" onclick={ctx.link().callback(|_| Message::Add)}>{ "Add the step" }</button>
+                    <button type="button" class="next" data-testid="caption-add" onclick={ctx.link().callback(|_| Message::Add)}>{ "Add the step" }</button>
                 </div>
             </div>
         }
