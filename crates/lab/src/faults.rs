@@ -105,10 +105,14 @@ pub(crate) fn link(own: NodeId, link: &LinkView) -> Choices {
     Choices { present, all }
 }
 
+pub(crate) fn is_cut_off(node: NodeId, view: &View) -> bool {
+    let mut own = view.links.iter().filter(|link| link.first == node || link.second == node).peekable();
+    own.peek().is_some() && own.all(|link| link.cut)
+}
+
 /// Offers to isolate a node, or to heal all links if it is already isolated.
 pub(crate) fn cut_off(node: NodeId, view: &View) -> Offer {
-    let mut own = view.links.iter().filter(|link| link.first == node || link.second == node);
-    if own.all(|link| link.cut) {
+    if is_cut_off(node, view) {
         return Offer { slug: "heal-all", label: "Restore the links".to_owned(), command: Command::HealAll };
     }
     let command = Command::Partition { side: vec![node], direction: Direction::Both };

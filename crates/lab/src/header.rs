@@ -9,7 +9,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::compare::Move;
-use crate::act::{Act, BranchAct, Dialog, ImportAct, RestartAct, SavedRunsAct};
+use crate::act::{Act, Dialog, ImportAct, RestartAct, SavedRunsAct};
 use crate::browser::dismiss::Dismiss;
 use crate::browser::theme::Theme;
 use crate::browser::{dom, files};
@@ -23,11 +23,6 @@ pub(crate) struct Props {
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) seed: u64,
     pub(crate) theme: Theme,
-    /// The labels of the actions that undo and redo apply to.
-    #[prop_or_default]
-    pub(crate) undo: Option<String>,
-    #[prop_or_default]
-    pub(crate) redo: Option<String>,
     /// Whether a comparison is open.
     #[prop_or_default]
     pub(crate) comparing: bool,
@@ -67,19 +62,8 @@ impl Component for Header {
         true
     }
 
-    fn changed(&mut self, ctx: &Context<Self>, _: &Props) -> bool {
-        // A button loses the focus when it is disabled.
-        let Props { undo, redo, .. } = ctx.props();
-        if undo.is_none() && dom::exists(".bar .undo:focus") {
-            dom::focus_later(".bar .redo".to_owned());
-        } else if redo.is_none() && dom::exists(".bar .redo:focus") {
-            dom::focus_later(".bar .undo".to_owned());
-        }
-        true
-    }
-
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { scenario, undo, redo, comparing, in_course, act, .. } = ctx.props();
+        let Props { scenario, comparing, in_course, act, .. } = ctx.props();
         let is_open = self.more.is_some();
         names::shown(html! {
             <section class="bar" aria-label="Toolbar">
@@ -88,11 +72,6 @@ impl Component for Header {
                     onclick={act.reform(|_| Act::SavedRuns(SavedRunsAct::Show))}>{ "Open…" }</button>
                 <input key="file" id="scenario-file" class="hidden" type="file" tabindex="-1" aria-label="Choose a scenario file"
                     data-testid="scenario-file" onchange={files::on_chosen(act, |list| Act::Import(ImportAct::ScenarioChosen(list)))} />
-                { undo_redo_button("undo", "Undo", "Ctrl+Z", undo.as_deref(),
-                    "M6.5 3 3 6.5 6.5 10M3 6.5h6a4 4 0 0 1 0 8H6", true, act) }
-                { undo_redo_button("redo", "Redo", "Ctrl+Shift+Z", redo.as_deref(),
-                    "M9.5 3 13 6.5 9.5 10M13 6.5H7a4 4 0 0 0 0 8h3", false, act) }
-                <span key="undoable" class="undoable" aria-hidden="true">{ undo.as_ref().map(|label| html! { <>{ "Undo: " }<b dir="auto">{ label }</b></> }) }</span>
                 <span key="grow" class="grow"></span>
                 <a key="course" class={classes!("button", "course-way", in_course.then_some("on"))} href="#/course" data-testid="course-open" aria-current={in_course.then_some("page")}
                     title="Lessons and challenges">{ icon("M2 3.5c2-1 4-1 6 0 2-1 4-1 6 0v9c-2-1-4-1-6 0-2-1-4-1-6 0zM8 3.5v9") }<span>{ "Course" }</span></a>
@@ -157,27 +136,6 @@ fn new_cluster_button(act: &Callback<Act>) -> Html {
     html! {
         <button key="new" class="new-cluster" data-testid="new-cluster" aria-label="New cluster" title="Start an empty cluster of your own design"
             onclick={act.reform(|_| Act::Open(Dialog::NewCluster))}>{ icon("M8 3v10M3 8h10") }<span>{ "New cluster" }</span></button>
-    }
-}
-
-/// The undo or redo button.
-fn undo_redo_button(
-    slug: &'static str,
-    verb: &str,
-    keys: &str,
-    label: Option<&str>,
-    path: &'static str,
-    undoes: bool,
-    act: &Callback<Act>,
-) -> Html {
-    let name = label.map_or_else(|| verb.to_owned(), |label| format!("{verb}: {label}"));
-    let act = act.clone();
-    let onclick = Callback::from(move |_: MouseEvent| {
-        act.emit(Act::Branch(if undoes { BranchAct::Undo } else { BranchAct::Redo }));
-    });
-    html! {
-        <button key={slug} class={classes!("is-icon", "again", slug)} aria-label={name.clone()} title={format!("{name} ({keys})")} data-testid={slug}
-            disabled={label.is_none()} {onclick}><svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path class="line" d={path} /></svg></button>
     }
 }
 

@@ -2,11 +2,12 @@
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::View;
+use replicarium_player::view::run_controls::UndoStep;
 use replicarium_player::view::share::Page;
 
 use crate::act::compare::Move;
 use crate::act::spacetime::SpaceTimeAct;
-use crate::act::{Act, BranchAct, Dialog, Draft, ImportAct, PlaybackAct, PolicyAct, ServerAct};
+use crate::act::{Act, Dialog, Draft, ImportAct, PlaybackAct, PolicyAct, ServerAction};
 
 /// Where the focus is when a key is pressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,16 +87,27 @@ const HELP: [(&str, &str); 25] = [
     ("Del", "On a server: remove it gracefully"),
 ];
 
+/// The key that a menu shows beside an action.
+pub(crate) fn of_server_action(action: ServerAction) -> &'static str {
+    match action {
+        ServerAction::Kill => "K",
+        ServerAction::Crash => "C",
+        ServerAction::Restart => "R",
+        ServerAction::Pause | ServerAction::Resume => "Z",
+        ServerAction::Wipe => "X",
+        ServerAction::Promote => "P",
+        ServerAction::Remove => "Del",
+        ServerAction::RestoreLinks => "H",
+        ServerAction::CutOff => "",
+    }
+}
+
 /// The action for a key pressed with Ctrl, or Cmd on a Mac. All other combinations are left to the browser.
 pub(crate) fn interpret_with_control(key: &str, shift: bool, focus: Focus) -> Option<Act> {
     if focus == Focus::Text {
         return None;
     }
-    match (key, shift) {
-        ("z" | "Z", false) => Some(Act::Branch(BranchAct::Undo)),
-        ("z" | "Z", true) | ("y" | "Y", false) => Some(Act::Branch(BranchAct::Redo)),
-        _ => None,
-    }
+    UndoStep::of_key(key, shift).map(|step| Act::Branch(step.into()))
 }
 
 /// The action for a key, if any. Keys with Ctrl, Alt or Meta never get here.
@@ -105,13 +117,13 @@ pub(crate) fn interpret(key: &str, focus: Focus) -> Option<Act> {
     }
     if let Focus::Server(server) = focus {
         let act = match key {
-            "k" | "K" => Some(ServerAct::Kill),
-            "c" | "C" => Some(ServerAct::Crash),
-            "r" | "R" => Some(ServerAct::Restart),
-            "z" | "Z" => Some(ServerAct::Pause),
-            "x" | "X" => Some(ServerAct::Wipe),
-            "p" | "P" => Some(ServerAct::Promote),
-            "Delete" => Some(ServerAct::Remove),
+            "k" | "K" => Some(ServerAction::Kill),
+            "c" | "C" => Some(ServerAction::Crash),
+            "r" | "R" => Some(ServerAction::Restart),
+            "z" | "Z" => Some(ServerAction::Pause),
+            "x" | "X" => Some(ServerAction::Wipe),
+            "p" | "P" => Some(ServerAction::Promote),
+            "Delete" => Some(ServerAction::Remove),
             _ => None,
         };
         if let Some(act) = act {
@@ -147,6 +159,7 @@ pub(crate) fn interpret(key: &str, focus: Focus) -> Option<Act> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::act::BranchAct;
 
     #[test]
     fn a_focused_control_handles_its_own_keys() {
@@ -180,7 +193,7 @@ mod tests {
     fn k_kills_the_focused_server_only() {
         assert!(matches!(
             interpret("k", Focus::Server(ServerId(2))),
-            Some(Act::OnServer(ServerId(2), ServerAct::Kill))
+            Some(Act::OnServer(ServerId(2), ServerAction::Kill))
         ));
         assert!(interpret("k", Focus::Page).is_none());
     }

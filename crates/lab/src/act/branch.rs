@@ -1,6 +1,7 @@
 //! The messages about branches, undo and redo.
 
 use replicarium_engine::world::Command;
+use replicarium_player::view::run_controls::UndoStep;
 use replicarium_session::{BranchId, Branches, Session, Turn};
 
 pub(crate) enum BranchAct {
@@ -28,4 +29,13 @@ pub(crate) enum BranchAct {
     Fork(Command),
     /// Adds a browser history entry for the current branch.
     PushHistory,
+}
+
+impl From<UndoStep> for BranchAct {
+    fn from(step: UndoStep) -> Self {
+        match step {
+            UndoStep::Undo => Self::Undo,
+            UndoStep::Redo => Self::Redo,
+        }
+    }
 }

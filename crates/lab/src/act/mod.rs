@@ -24,6 +24,7 @@ use replicarium_player::view::search::Searched;
 use replicarium_player::view::share;
 use replicarium_session::Session;
 use replicarium_table::backup_task::{BackupQuestion, BackupTask};
+pub(crate) use replicarium_table::grid::server_action::ServerAction;
 use replicarium_table::view::overview::Offered;
 
 pub(crate) use self::analysis::AnalysisAct;
@@ -157,7 +158,7 @@ pub(crate) enum Act {
     Inspect(ServerId),
     /// Moves a server or a zone on the stage, or resets the layout.
     Arrange(Move),
-    OnServer(ServerId, ServerAct),
+    OnServer(ServerId, ServerAction),
     ShowTab(Tab),
     ToggleSidebar,
     /// Indexes more events of a newly opened run.
@@ -220,35 +221,8 @@ pub(crate) enum OpeningAct {
     Cancel,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ServerAct {
-    Kill,
-    Crash,
-    Restart,
-    Pause,
-    Resume,
-    Wipe,
-    Promote,
-    Remove,
-}
-
-impl ServerAct {
-    /// The pause key resumes a server that is already paused.
-    pub(crate) fn resolve(self, server: ServerId, view: &View) -> Self {
-        let is_paused = view.servers.iter().any(|one| one.id == server && one.status == ServerStatus::Paused);
-        if self == Self::Pause && is_paused { Self::Resume } else { self }
-    }
-
-    pub(crate) fn command(self, server: ServerId) -> Command {
-        match self {
-            Self::Kill => Command::Kill { server },
-            Self::Crash => Command::Crash { server },
-            Self::Restart => Command::Restart { server },
-            Self::Pause => Command::Pause { server },
-            Self::Resume => Command::Resume { server },
-            Self::Wipe => Command::Wipe { server },
-            Self::Promote => Command::Promote { server },
-            Self::Remove => Command::RemoveServer { server },
-        }
-    }
+/// The pause key resumes a server that is already paused.
+pub(crate) fn resolve(action: ServerAction, server: ServerId, view: &View) -> ServerAction {
+    let is_paused = view.servers.iter().any(|one| one.id == server && one.status == ServerStatus::Paused);
+    if action == ServerAction::Pause && is_paused { ServerAction::Resume } else { action }
 }

@@ -22,6 +22,7 @@ impl Playback {
                 <Transport key="transport" now={session.now()} at={timeline.at} start={session.start()} end={session.end()}
                     playing={self.is_playing} speed={self.speed} behind={self.is_playing && self.clock.is_behind()}
                     stop={self.stepper.stop()} searching={self.stepper.is_searching()} hidden_stop={hidden_stop(session)}
+                    undo={runs.branches().undo_label().map(str::to_owned)} redo={runs.branches().redo_label().map(str::to_owned)}
                     track={timeline.track.clone()} flags={monitor.flags()} tree={runs.tree()}
                     outcome={runs.outcome(&monitor.snapshot().live, &monitor.snapshot().verdicts)} {shown} act={act.clone()} />
                 { monitor.view_log(session, self.is_playing, act) }

@@ -7,10 +7,11 @@ use replicarium_engine::world::{
 use replicarium_stage::scene::{Scene, Topology};
 use yew::prelude::*;
 
-use crate::act::{Act, Dialog, Draft, ServerAct, Tab};
+use crate::act::{Act, Dialog, Draft, ServerAction, Tab};
 use crate::course::locks::Locks;
 use crate::faults::{self, Choices, Offer};
 use crate::geometry::Point;
+use crate::keys;
 use crate::labels;
 use crate::pieces;
 use crate::stage::arrangement::Move;
@@ -23,8 +24,6 @@ pub(crate) struct Item {
     pub(crate) title: String,
     pub(crate) hint: String,
     pub(crate) key: &'static str,
-    /// Whether it destroys data permanently.
-    pub(crate) danger: bool,
     /// For a radio item, whether it is selected.
     pub(crate) present: Option<bool>,
     /// Whether the menu stays open after the item is chosen.
@@ -104,7 +103,6 @@ impl MenuContext<'_> {
             title: title.into(),
             hint: hint.into(),
             key: "",
-            danger: false,
             present: None,
             keeps_open: false,
             is_locked,
@@ -140,56 +138,14 @@ impl MenuContext<'_> {
 
     fn server(&self, server: &ServerView) -> Menu {
         let id = server.id;
-        let protocol = self.view.policy.description();
-        // Promoting and wiping affect only files.
         let has_files = !service::serves_only(self.view);
-        let can_promote = server.role != Role::Primary && protocol.has_leader() && has_files;
-        let promotion = protocol.roles().map(|roles| format!("make it the {}", roles.leader)).unwrap_or_default();
-        let promote = if protocol.has_appointed_leader() { "Promote" } else { "Transfer leadership" };
         let reword = |text: &str| labels::reword(text, self.view.policy.description());
-        let wipe = reword("erase all its copies");
-        let offered: &[(ServerAct, &str, &str, &str, &'static str)] = match server.status {
-            ServerStatus::Up => &[
-                (ServerAct::Kill, "kill", "Kill", "its disk is lost", "K"),
-                (ServerAct::Crash, "crash", "Crash", "its disk is kept", "C"),
-                (ServerAct::Pause, "pause", "Pause", "it stops responding", "Z"),
-                (ServerAct::Wipe, "wipe", "Wipe", &wipe, "X"),
-                (ServerAct::Promote, "promote", promote, &promotion, "P"),
-                (ServerAct::Remove, "remove", "Remove", "it leaves gracefully", "Del"),
-            ],
-            ServerStatus::Paused => &[
-                (ServerAct::Resume, "resume", "Resume", "it handles queued messages", "Z"),
-                (ServerAct::Crash, "crash", "Crash", "its disk is kept", "C"),
-                (ServerAct::Kill, "kill", "Kill", "its disk is lost", "K"),
-            ],
-            ServerStatus::Crashed => &[
-                (ServerAct::Restart, "restart", "Restart", "with its disk intact", "R"),
-                (ServerAct::Kill, "kill", "Kill", "its disk is lost", "K"),
-                (ServerAct::Remove, "remove", "Remove", "from the cluster", "Del"),
-            ],
-            ServerStatus::Killed => &[
-                (ServerAct::Restart, "restart", "Restart", "with an empty disk", "R"),
-                (ServerAct::Remove, "remove", "Remove", "from the cluster", "Del"),
-            ],
-        };
-        let is_possible = |offer: ServerAct| match offer {
-            ServerAct::Promote => can_promote,
-            ServerAct::Wipe => has_files,
-            _ => true,
-        };
-        let mut items: Vec<Item> = offered
-            .iter()
-            .filter(|(offer, ..)| is_possible(*offer))
-            .map(|(offer, slug, title, hint, key)| Item {
-                key,
-                danger: *offer == ServerAct::Kill,
-                ..self.item(*slug, *title, *hint, vec![Act::OnServer(id, *offer)])
-            })
-            .collect();
+        let mut items: Vec<Item> =
+            self.server_actions(server).into_iter().map(|action| self.on_server(id, action)).collect();
         items.extend(self.election_items(id));
-        items.push(self.submenu("troubles", "Disk, clock, links…", "more faults", Target::Faults(id)));
+        items.push(self.submenu("troubles", "Disk, clock, links…", "There are more faults.", Target::Faults(id)));
         if self.can_move && self.scene.topology != Topology::Crowd {
-            items.push(self.submenu("move", "Move…", "drag it or use the arrows", Target::MoveServer(id)));
+            items.push(self.submenu("move", "Move…", "Drag it, or use the arrows.", Target::MoveServer(id)));
         }
         let copies = server.copies.iter().map(|copy| {
             let badge = labels::copy_badge(copy);
@@ -213,25 +169,55 @@ impl MenuContext<'_> {
         }
     }
 
+    fn server_actions(&self, server: &ServerView) -> Vec<ServerAction> {
+        use ServerAction::{Crash, CutOff, Kill, Pause, Promote, Remove, Restart, RestoreLinks, Resume, Wipe};
+        let links = if faults::is_cut_off(server.id.into(), self.view) { RestoreLinks } else { CutOff };
+        let mut actions = match server.status {
+            ServerStatus::Up => vec![Kill, Crash, links, Promote, Remove, Pause, Wipe],
+            ServerStatus::Paused => vec![Resume, Kill, Crash, links],
+            ServerStatus::Crashed => vec![Restart, Kill, links, Remove],
+            ServerStatus::Killed => vec![Restart, links, Remove],
+        };
+        // Promoting and wiping affect only files.
+        let has_files = !service::serves_only(self.view);
+        let can_promote = has_files && server.role != Role::Primary && self.view.policy.description().has_leader();
+        actions.retain(|action| match action {
+            Promote => can_promote,
+            Wipe => has_files,
+            _ => true,
+        });
+        actions
+    }
+
+    fn on_server(&self, server: ServerId, action: ServerAction) -> Item {
+        let acts = vec![Act::OnServer(server, action)];
+        let item = match (action, self.view.policy.description().roles()) {
+            (ServerAction::Promote, Some(roles)) => {
+                let label = if roles.is_appointed { action.label() } else { "Transfer leadership" };
+                self.item(action.slug(), label, format!("It becomes the {}.", roles.leader), acts)
+            }
+            _ => self.item(action.slug(), action.label(), action.effect(), acts),
+        };
+        Item { key: keys::of_server_action(action), ..item }
+    }
+
     /// The items for a server whose group elects its own leader.
     fn election_items(&self, server: ServerId) -> Vec<Item> {
         let rows = self.scene.logs.as_ref().map_or(&[][..], |logs| &logs.rows);
-        let time_out = rows
-            .iter()
-            .find(|row| row.server == server && row.can_time_out)
-            .map(|_| self.apply("timeout", "Time out", "its election timer expires", Command::ForceTimeout { server }));
+        let time_out = rows.iter().find(|row| row.server == server && row.can_time_out).map(|_| {
+            self.apply("timeout", "Time out", "Its election timer expires.", Command::ForceTimeout { server })
+        });
         let leader = rows.iter().filter(|row| row.is_leader && row.server != server).max_by_key(|row| row.term);
         let drop = leader.map(|leader| {
             let command = Command::DropMessage { from: leader.server.into(), to: server.into(), message: None };
-            self.apply("drop", "Drop", &format!("the next message from {}", leader.server), command)
+            self.apply("drop", "Drop", &format!("The next message from {} is lost.", leader.server), command)
         });
         time_out.into_iter().chain(drop).collect()
     }
 
     fn fault_menu(&self, server: &ServerView) -> Menu {
         let node = NodeId::Server(server.id);
-        let mut items = vec![self.offer(faults::cut_off(node, self.view), "")];
-        items.extend(faults::power(server.zone, self.view).map(|power| self.offer(power, "")));
+        let power = faults::power(server.zone, self.view).map(|power| self.offer(power, ""));
         Menu {
             title: server.id.to_string(),
             about: "more faults".to_owned(),
@@ -240,7 +226,7 @@ impl MenuContext<'_> {
                 self.choices("Clock", "clock", faults::clock(server)),
                 Section {
                     title: "Connections".to_owned(),
-                    items: items.into_iter().chain(self.links_of(node)).collect(),
+                    items: power.into_iter().chain(self.links_of(node)).collect(),
                 },
             ],
         }
@@ -307,7 +293,7 @@ impl MenuContext<'_> {
             self.item("overwrite-copy", "Write a new version", write_hint, vec![Act::Overwrite(copy.file)]),
         ];
         if copy.on_disk {
-            items.push(Item { danger: true, ..self.apply("rot-copy", "Flip a bit", "the copy rots silently", rot) });
+            items.push(self.apply("rot-copy", "Flip a bit", "the copy rots silently", rot));
         }
         items.push(self.submenu("back", format!("Back to {}", server.id), "", Target::Server(server.id)));
         Menu {

@@ -2,6 +2,8 @@
 
 use gloo::events::EventListener;
 use replicarium_engine::sim::ZoneId;
+use replicarium_stage::style::Icon;
+use replicarium_table::view::menu::item_text;
 use wasm_bindgen::JsCast;
 use web_sys::{DomRect, Element, HtmlElement};
 use yew::prelude::*;
@@ -18,7 +20,7 @@ use crate::stage::handle::Frame;
 use crate::stage::menu::{self, Item, MenuContext, Section};
 use crate::stage::target::{OpenMenu, Target};
 
-const WIDTH: f64 = 264.0;
+const WIDTH: f64 = 372.0;
 /// The menu's distance from its target, and from the window's edges.
 const GAP: f64 = 10.0;
 const WINDOW_MARGIN: f64 = 8.0;
@@ -72,7 +74,7 @@ impl Component for Popover {
             place(&frame, &ctx.props().target);
         }
         if is_new {
-            let first = frame.query_selector("[aria-checked=true], .action").ok().flatten();
+            let first = frame.query_selector("[aria-checked=true], .menu-item").ok().flatten();
             focus(first.or_else(|| frame.query_selector("button").ok().flatten()));
         }
     }
@@ -108,7 +110,7 @@ impl Component for Popover {
                 <header key="head">
                     <b title={menu.title.clone()}>{ title }</b>
                     <span>{ menu.about }</span>
-                    <button class="is-icon is-quiet" aria-label="Close" onclick={close}>{ "✕" }</button>
+                    <button class="is-icon is-quiet" aria-label="Close" onclick={close}>{ Icon::X.draw() }</button>
                 </header>
                 <div key="sections" class="sections">
                     { for menu.sections.into_iter().filter(|section| !section.items.is_empty())
@@ -164,7 +166,7 @@ fn draw_section(section: Section, go: &OpenMenu) -> Html {
     // An `if` among the items would have no key. Yew would then replace every button when one item comes or goes.
     let heading = (!title.is_empty()).then(|| html! { <h3 key="title" aria-hidden="true">{ title.clone() }</h3> });
     html! {
-        <div key={title.clone()} class="actions" {role} aria-label={(!title.is_empty()).then(|| title.clone())}>
+        <div key={title.clone()} class="menu-items" {role} aria-label={(!title.is_empty()).then(|| title.clone())}>
             { for heading }
             { for items.into_iter().map(|item| draw_item(item, go)) }
         </div>
@@ -172,7 +174,7 @@ fn draw_section(section: Section, go: &OpenMenu) -> Html {
 }
 
 fn draw_item(item: Item, go: &OpenMenu) -> Html {
-    let Item { slug, title, hint, key, danger, present, keeps_open, is_locked, run } = item;
+    let Item { slug, title, hint, key, present, keeps_open, is_locked, run } = item;
     let go = go.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
         run.emit(());
@@ -180,15 +182,10 @@ fn draw_item(item: Item, go: &OpenMenu) -> Html {
             go.emit(None);
         }
     });
-    let class = classes!(
-        "action",
-        danger.then_some("danger"),
-        present.map(|present| if present { "present" } else { "choice" })
-    );
     html! {
-        <button key={slug.clone()} {class} data-testid={format!("action-{slug}")} {onclick}
+        <button key={slug.clone()} class="menu-item is-quiet" data-testid={format!("action-{slug}")} {onclick}
             aria-disabled={is_locked.then_some("true")} aria-describedby={is_locked.then_some(LOCKS_NOTE)} role={present.map(|_| "radio")} aria-checked={present.map(|present| present.to_string())}>
-            <b dir="auto">{ title }</b><small>{ hint }</small>
+            { item_text(&title, &hint) }
             if !key.is_empty() {
                 <kbd>{ key }</kbd>
             }
@@ -199,7 +196,7 @@ fn draw_item(item: Item, go: &OpenMenu) -> Html {
 /// Moves the focus to another item.
 fn step(event: &KeyboardEvent, frame: &NodeRef, to: fn(usize, usize) -> usize) {
     let Some(frame) = frame.cast::<Element>() else { return };
-    let Ok(lines) = frame.query_selector_all(".action") else { return };
+    let Ok(lines) = frame.query_selector_all(".menu-item") else { return };
     let lines: Vec<Element> = (0..lines.length()).filter_map(|at| lines.get(at)?.dyn_into().ok()).collect();
     let Some(last) = lines.len().checked_sub(1) else { return };
     let at = dom::focused().and_then(|focused| lines.iter().position(|line| *line == focused)).unwrap_or(last);

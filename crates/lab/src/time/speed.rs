@@ -38,6 +38,9 @@ pub(crate) const SPEEDS: [Speed; 14] = [
 /// The speed at which the page opens: slow enough to follow one message.
 pub(crate) const DEFAULT_SPEED: usize = 9;
 
+/// *Slow*, *Normal* and *Fast*.
+pub(crate) const NAMED_SPEEDS: [usize; 3] = [DEFAULT_SPEED + 1, DEFAULT_SPEED, DEFAULT_SPEED - 2];
+
 /// The speed of the wall clock.
 pub(crate) const REAL_TIME: usize = 5;
 

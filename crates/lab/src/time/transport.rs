@@ -1,11 +1,14 @@
-//! The playback controls: back, play, step, speed, the clock and the track.
+//! The playback controls: undo, play, back, step, speed, the clock and the track.
 
 use replicarium_engine::sim::Time;
+use replicarium_player::view::run_controls::{PlayAction, Speeds, UndoStep};
 use replicarium_session::Stop;
+use replicarium_stage::style::Icon;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::{Act, PlaybackAct};
+use crate::browser::dom;
 use crate::labels::{self, Shared};
 use crate::names;
 use crate::time::flags::{self, Flag};
@@ -31,6 +34,9 @@ pub(crate) struct Props {
     pub(crate) hidden_stop: Option<Stop>,
     /// Whether the clock is slower than the selected speed because the machine can't keep up.
     pub(crate) behind: bool,
+    /// The labels of the actions that *Undo* and *Redo* apply to.
+    pub(crate) undo: Option<String>,
+    pub(crate) redo: Option<String>,
     pub(crate) track: Shared<Track>,
     /// The losses and violated guarantees, shown above the track.
     pub(crate) flags: Shared<Vec<Flag>>,
@@ -51,6 +57,17 @@ impl Component for Transport {
 
     fn create(_: &Context<Self>) -> Self {
         Self
+    }
+
+    fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
+        // A button loses the focus when it is disabled.
+        let Props { undo, redo, .. } = ctx.props();
+        if undo.is_none() && old.undo.is_some() && dom::exists(".transport .undo:focus") {
+            dom::focus_later(".transport .redo".to_owned());
+        } else if redo.is_none() && old.redo.is_some() && dom::exists(".transport .redo:focus") {
+            dom::focus_later(".transport .undo".to_owned());
+        }
+        true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
@@ -78,6 +95,7 @@ impl Component for Transport {
         names::shown(html! {
             <>
                 <div key="controls" class="transport" role="group" aria-label="Time">
+                    <UndoButtons key="undo" undo={ctx.props().undo.clone()} redo={ctx.props().redo.clone()} act={act.clone()} />
                     <Controls key="buttons" playing={*playing} speed={*speed} stop={*stop} hidden_stop={ctx.props().hidden_stop} searching={*searching} behind={*behind} act={act.clone()} />
                     <span key="clock" class="clock" data-testid="clock" data-micros={now.as_micros().to_string()}>{ labels::clock(*now, *start) }</span>
                 </div>
@@ -109,6 +127,21 @@ impl Component for Transport {
     }
 }
 
+#[derive(PartialEq, Properties)]
+struct UndoProps {
+    undo: Option<String>,
+    redo: Option<String>,
+    act: Callback<Act>,
+}
+
+#[component]
+fn UndoButtons(UndoProps { undo, redo, act }: &UndoProps) -> Html {
+    let button = |step: UndoStep, action: Option<&str>| {
+        step.button(action, action.map(|_| act.reform(move |_| Act::Branch(step.into()))))
+    };
+    names::shown(html! { <>{ button(UndoStep::Undo, undo.as_deref()) }{ button(UndoStep::Redo, redo.as_deref()) }</> })
+}
+
 #[derive(Clone, PartialEq, Properties)]
 struct ControlsProps {
     playing: bool,
@@ -127,7 +160,6 @@ fn Controls(ControlsProps { playing, speed, stop, hidden_stop, searching, behind
         <>
             { back_and_play(*playing, act) }
             { step(*stop, *hidden_stop, *searching, act) }
-            <span key="speed-word" class="speed-word" aria-hidden="true">{ "Speed" }</span>
             { speeds(*speed, act) }
             <span key="behind" class="behind" data-testid="behind" data-behind={behind.to_string()} aria-hidden={(!behind).to_string()}
                 title="This computer can't keep up with the simulation, so the clock is running slower than the selected speed.">{ "behind" }</span>
@@ -141,12 +173,9 @@ pub(crate) fn back_and_play(playing: bool, act: &Callback<Act>) -> Html {
     let toggle = act.reform(|_: MouseEvent| Act::Playback(PlaybackAct::TogglePlay));
     html! {
         <>
-            <button key="back" class="is-icon" aria-label="Back to the start" title="Back to the start (Home)" data-testid="back"
-                onclick={to_start}>{ icon("M4 3v10M13 3 6 8l7 5z") }</button>
-            <button key="play" class="is-icon play" aria-label={if playing { "Pause" } else { "Play" }} data-testid="play"
-                title="Play or pause (Space)" data-playing={playing.to_string()} onclick={toggle}>
-                { icon(if playing { "M5.5 3.5v9M10.5 3.5v9" } else { "M5 3l8 5-8 5z" }) }
-            </button>
+            { PlayAction::toggle(playing).button("play", true, toggle) }
+            <button key="back" class="is-icon is-quiet" aria-label="Back to the start" title="Back to the start (Home)" data-testid="back"
+                onclick={to_start}>{ Icon::SkipBack.draw() }</button>
         </>
     }
 }
@@ -180,13 +209,13 @@ fn step(stop: Stop, hidden_stop: Option<Stop>, searching: bool, act: &Callback<A
             act.emit(Act::Playback(PlaybackAct::StopAt(chosen.unwrap_or_default())));
         })
     };
-    let (label, path) =
-        if searching { ("Stop searching".to_owned(), "M4 4h8v8H4z") } else { (name.clone(), "M12 3v10M3 3l7 5-7 5z") };
+    let label = if searching { "Stop searching".to_owned() } else { name };
+    let icon = if searching { Icon::X } else { Icon::SkipForward };
     html! {
         <>
-            <button key="step" class={classes!("is-icon", searching.then_some("searching"))} aria-label={label.clone()} title={format!("{label} (→)")}
-                data-testid="step" {onclick}>{ icon(path) }</button>
-            <select key="stop" class="stop instrument" aria-label="Step target" title="Where the step button stops" data-testid="stop" {onchange}>
+            <button key="step" class={classes!("is-icon", "is-quiet", searching.then_some("searching"))} aria-label={label.clone()} title={format!("{label} (→)")}
+                data-testid="step" {onclick}>{ icon.draw() }</button>
+            <select key="stop" class="stop is-quiet instrument" aria-label="Step target" title="Where the step button stops" data-testid="stop" {onchange}>
                 { for Stop::ALL.into_iter().filter(|each| Some(*each) != hidden_stop || *each == stop).map(|each| html! {
                     <option key={word(each)} value={word(each)} selected={each == stop}>{ word(each) }</option>
                 }) }
@@ -197,20 +226,9 @@ fn step(stop: Stop, hidden_stop: Option<Stop>, searching: bool, act: &Callback<A
 
 /// The list of speeds.
 pub(crate) fn speeds(present: usize, act: &Callback<Act>) -> Html {
-    let onchange = {
-        let act = act.clone();
-        Callback::from(move |event: Event| {
-            let field: web_sys::HtmlSelectElement = event.target_unchecked_into();
-            act.emit(Act::Playback(PlaybackAct::SetSpeed(field.value().parse().unwrap_or(speed::DEFAULT_SPEED))));
-        })
-    };
-    html! {
-        <select key="speed" class="speed" aria-label="Speed" data-testid="speed" {onchange}>
-            { for (0..speed::SPEEDS.len()).map(|index| html! {
-                <option key={index} value={index.to_string()} selected={index == present}>{ speed::label(index) }</option>
-            }) }
-        </select>
-    }
+    let exact = (0..speed::SPEEDS.len()).map(speed::label).collect();
+    let speeds = Speeds { named: speed::NAMED_SPEEDS, exact, chosen: present };
+    speeds.draw(&act.reform(|speed| Act::Playback(PlaybackAct::SetSpeed(speed))))
 }
 
 pub(crate) fn icon(path: &'static str) -> Html {

@@ -3,16 +3,8 @@
 use super::effect::{Effect, Report};
 use crate::options::Options;
 
-pub(crate) struct Speed {
-    pub(crate) label: &'static str,
-    factor: f64,
-}
-
-pub(crate) const SPEEDS: [Speed; 3] = [
-    Speed { label: "Slow", factor: 0.5 },
-    Speed { label: "Normal", factor: 1.0 },
-    Speed { label: "Fast", factor: 4.0 },
-];
+/// The factors of *Slow*, *Normal* and *Fast*.
+const SPEEDS: [f64; 3] = [0.5, 1.0, 4.0];
 const NORMAL_SPEED: usize = 1;
 /// A stream pauses after this time without a press, so that a forgotten tab costs no power.
 const IDLE_MS_LIMIT: f64 = 120_000.0;
@@ -29,7 +21,7 @@ pub(crate) struct Playback {
 
 impl Playback {
     pub(super) fn speed_factor(self) -> f64 {
-        SPEEDS[self.speed].factor
+        SPEEDS[self.speed]
     }
 
     /// Plays or pauses because the visitor has done something.

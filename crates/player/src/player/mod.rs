@@ -28,7 +28,7 @@ use replicarium_table::grid::request::Request;
 use self::context::{Context, Playback};
 use self::dialog::{Dialog, Sheet};
 use self::effect::{Effect, Report};
-use self::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage, StoryMessage};
+use self::message::{FreePlayMessage, Message, RunMessage, SearchMessage, StoryMessage};
 use self::mode::Mode;
 use self::opener::{Opener, Purpose};
 use self::response::{Outcome, Response};
@@ -152,15 +152,6 @@ impl Player {
 
     pub(crate) fn is_covered(&self) -> bool {
         self.environment.is_covered || self.dialog.is_some()
-    }
-
-    pub(crate) fn play_button(&self) -> Control {
-        let label = match self.is_playing() {
-            true => "Pause",
-            false if self.mode.is_over() => "Replay",
-            false => "Play",
-        };
-        Control::new("play", label, RunMessage::Play(!self.is_playing()))
     }
 
     /// It takes effect with the next message.

@@ -1,10 +1,11 @@
-//! What a keyboard user needs in free play and in the course: a key for the next step, and a focus that is never lost.
+//! What a keyboard user needs in free play and in the course: keys for the next step and for *Undo*, and a focus that is never lost.
 
 use std::cell::Cell;
 
 use wasm_bindgen::JsCast as _;
 use web_sys::{Document, Element, FocusOptions, HtmlElement, KeyboardEvent};
 
+use super::run_controls::UndoStep;
 use crate::next_step::NEXT_KEY;
 
 /// Where the key is not a shortcut. On a Mac it types a tilde.
@@ -17,11 +18,23 @@ pub fn press_next(event: &KeyboardEvent, root: &Element) {
     if !is_letter || !event.alt_key() || event.ctrl_key() || event.meta_key() || event.shift_key() || event.repeat() {
         return;
     }
+    press(event, root, NEXT_KEY);
+}
+
+/// The same for *Undo* and *Redo*.
+pub(super) fn press_undo(event: &KeyboardEvent, root: &Element) {
+    let has_control = (event.ctrl_key() || event.meta_key()) && !event.alt_key();
+    if has_control && let Some(step) = UndoStep::of_key(&event.key(), event.shift_key()) {
+        press(event, root, step.shortcut());
+    }
+}
+
+fn press(event: &KeyboardEvent, root: &Element, shortcut: &str) {
     let mut path = event.composed_path().into_iter().filter_map(|target| target.dyn_into::<Element>().ok());
-    if path.any(|element| element.matches(TYPING_OR_MODAL) == Ok(true)) {
+    if event.default_prevented() || path.any(|element| element.matches(TYPING_OR_MODAL) == Ok(true)) {
         return;
     }
-    let control = find(root, &format!("[aria-keyshortcuts='{NEXT_KEY}']"));
+    let control = find(root, &format!("[aria-keyshortcuts='{shortcut}']"));
     if let Some(control) = control.filter(|control| control.offset_width() > 0) {
         event.prevent_default();
         control.click();

@@ -21,6 +21,7 @@ mod modal;
 mod pictures;
 pub(crate) mod player;
 mod presenting;
+pub mod run_controls;
 pub mod run_store;
 pub mod save;
 mod saved_run;

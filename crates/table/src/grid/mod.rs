@@ -8,6 +8,7 @@ pub(crate) mod recent;
 pub mod request;
 mod roles;
 pub mod row;
+pub mod server_action;
 pub mod service;
 pub mod write_rules;
 

@@ -1,11 +1,12 @@
 //! The table's controls, and what each one asks for.
 
 use replicarium_engine::sim::{FileId, ServerId};
-use replicarium_engine::world::{Command, Direction};
+use replicarium_engine::world::Command;
 
 use super::Grid;
 use super::column::{Column, ServerState};
 use super::row::{Cell, CellState, FileRow};
+use super::server_action::ServerAction;
 use super::write_rules::WriteRules;
 
 pub const ADD_SERVER: Command = Command::AddServer { zone: None };
@@ -36,61 +37,34 @@ pub struct MainButton {
 }
 
 pub struct MenuItem {
-    pub label: &'static str,
-    pub effect: &'static str,
+    pub action: ServerAction,
     /// None if it is not possible now.
     pub command: Option<Command>,
 }
 
 impl Column {
     pub fn main_button(&self) -> MainButton {
-        let server = self.id;
-        match self.state {
-            ServerState::Killed | ServerState::Crashed => {
-                MainButton { label: "Restart", command: Command::Restart { server } }
-            }
-            ServerState::Paused => MainButton { label: "Resume", command: Command::Resume { server } },
-            ServerState::Running | ServerState::CutOff => {
-                MainButton { label: "Kill", command: Command::Kill { server } }
-            }
-        }
+        let action = match self.state {
+            ServerState::Killed | ServerState::Crashed => ServerAction::Restart,
+            ServerState::Paused => ServerAction::Resume,
+            ServerState::Running | ServerState::CutOff => ServerAction::Kill,
+        };
+        MainButton { label: action.label(), command: action.command(self.id) }
     }
 
     pub fn menu(&self) -> [MenuItem; 6] {
-        let server = self.id;
         let is_cut_off = self.state == ServerState::CutOff;
-        let cut_off = Command::Partition { side: vec![server.into()], direction: Direction::Both };
+        let item = |action: ServerAction, is_possible: bool| MenuItem {
+            action,
+            command: is_possible.then(|| action.command(self.id)),
+        };
         [
-            MenuItem {
-                label: "Crash",
-                effect: "It stops, and keeps its disk.",
-                command: (self.is_running() || is_cut_off).then_some(Command::Crash { server }),
-            },
-            MenuItem {
-                label: "Kill",
-                effect: "It stops, and its disk is destroyed.",
-                command: (self.state != ServerState::Killed).then_some(Command::Kill { server }),
-            },
-            MenuItem {
-                label: "Cut off",
-                effect: "It keeps running, but no message gets in or out.",
-                command: self.is_running().then_some(cut_off),
-            },
-            MenuItem {
-                label: "Restore the links",
-                effect: "Every server that is cut off can be reached again.",
-                command: is_cut_off.then_some(Command::HealAll),
-            },
-            MenuItem {
-                label: "Promote",
-                effect: "It becomes the primary of its files. Writes that it lacks are lost.",
-                command: self.is_running().then_some(Command::Promote { server }),
-            },
-            MenuItem {
-                label: "Remove",
-                effect: "Its copies move, and it leaves once the other servers of its files are in sync.",
-                command: (!self.is_leaving).then_some(Command::RemoveServer { server }),
-            },
+            item(ServerAction::Kill, self.state != ServerState::Killed),
+            item(ServerAction::Crash, self.is_running() || is_cut_off),
+            item(ServerAction::CutOff, self.is_running()),
+            item(ServerAction::RestoreLinks, is_cut_off),
+            item(ServerAction::Promote, self.is_running()),
+            item(ServerAction::Remove, !self.is_leaving),
         ]
     }
 }

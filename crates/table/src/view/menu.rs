@@ -8,10 +8,19 @@ use crate::grid::request::MenuItem;
 
 /// Every action is always listed. One that is not possible now is disabled.
 pub fn draw(column: &Column, give: &Callback<Command>) -> Html {
-    let item = |MenuItem { label, effect, command }| {
+    let item = |MenuItem { action, command }| {
         let disabled = command.is_none();
         let onclick = command.map(|command| give.reform(move |_| command.clone()));
-        html! { <><button type="button" {disabled} {onclick}>{ label }</button><span>{ effect }</span></> }
+        html! {
+            <button type="button" class="menu-item is-quiet" data-testid={format!("action-{}", action.slug())} {disabled} {onclick}>
+                { item_text(action.label(), action.effect()) }
+            </button>
+        }
     };
-    html! { <div class="action-menu">{ for column.menu().map(item) }</div> }
+    html! { <div class="menu-items">{ for column.menu().map(item) }</div> }
+}
+
+/// The contents of a `menu-item`.
+pub fn item_text(label: &str, effect: &str) -> Html {
+    html! { <><b dir="auto">{ label.to_owned() }</b><small>{ effect.to_owned() }</small></> }
 }

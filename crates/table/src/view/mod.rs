@@ -50,6 +50,7 @@ pub const STYLES: &str = concat!(
     include_str!("notes.css"),
     include_str!("services.css"),
     include_str!("phone.css"),
+    include_str!("menu.css"),
 );
 
 /// So many rows are always in sight, and need no line of warnings.

@@ -57,15 +57,13 @@ impl Lab {
 
     fn lab_page(&self) -> Html {
         let act = &self.act;
-        let branches = self.runs.branches();
         let session = self.runs.session();
         let locks = self.course.locks();
         let is_folded = self.sidebar.is_folded() && self.current_view() == View::Table && !self.course.is_open();
         html! {
             <div class={classes!("page", is_folded.then_some("details-folded"))}>
                 <div key="header" class={classes!("top", self.runs.is_attempt().then_some("in-exercise"))}>
-                    <Header key="header" scenario={session.scenario().clone()} seed={session.seed()} theme={theme::shown()} in_course={self.course.is_open()}
-                        undo={branches.undo_label().map(str::to_owned)} redo={branches.redo_label().map(str::to_owned)} act={act.clone()} />
+                    <Header key="header" scenario={session.scenario().clone()} seed={session.seed()} theme={theme::shown()} in_course={self.course.is_open()} act={act.clone()} />
                     { self.course.view_steps(act) }
                     if !self.course.is_open() && !self.story.is_outdated() { { steps::draw(session, act) } }
                     { for self.engine_notice.view(act) }

@@ -5,7 +5,7 @@ use replicarium_player::view::share::Host;
 
 use super::Lab;
 use crate::act::spacetime::View;
-use crate::act::{Act, Dialog, Draft, ExportAct, OpeningAct, Routing, ServerAct};
+use crate::act::{Act, Dialog, Draft, ExportAct, OpeningAct, Routing, ServerAction};
 use crate::browser::{dom, files, theme};
 use crate::copies::change::{CopyChange, adapt_new_file};
 use crate::effect::{Effect, Effects};
@@ -45,7 +45,7 @@ impl Lab {
                 service::in_place_of_files(self.runs.session(), view)
                     .map_or(act, |service| Act::Apply(Command::Call { service }))
             }
-            Act::OnServer(server, action) => Act::OnServer(*server, action.resolve(*server, view)),
+            Act::OnServer(server, action) => Act::OnServer(*server, crate::act::resolve(*action, *server, view)),
             _ => act,
         }
     }
@@ -88,7 +88,7 @@ impl Lab {
             Act::Backup(task) => backup::update(task, session, out),
             Act::Follow(offered) => self.cluster.follow(offered, session, out),
             // Without a leader, P partitions the network even while a server has the focus.
-            Act::OnServer(_, ServerAct::Promote) if !session.description().has_leader() => {
+            Act::OnServer(_, ServerAction::Promote) if !session.description().has_leader() => {
                 out.push(Effect::SendAsUser(Act::Open(Dialog::Partition)));
             }
             Act::OnServer(server, action) => {

@@ -55,7 +55,7 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
         control("write", Message::NewFile),
         control("back-up", Message::BackUp),
         control("search", SearchMessage::Begin),
-        player.play_button(),
+        control("play", RunMessage::Play(!player.is_playing())),
         control("timeline", RunMessage::Seek(entry.share)),
         control("replay", RunMessage::Replay),
         control("caption", RunMessage::Captioned(free_play.session().now())),
@@ -93,7 +93,7 @@ fn of_dialog(dialog: &Dialog, grid: &Grid, entry: &Entry) -> Vec<Control> {
         }
         Dialog::Menu(server) => {
             let menu = grid.column(*server).expect("the server has a column").menu();
-            menu.into_iter().filter_map(|item| Some(give(item.label, item.command?))).collect()
+            menu.into_iter().filter_map(|item| Some(give(item.action.label(), item.command?))).collect()
         }
         Dialog::Sheet(sheet) => sheet.controls(),
         Dialog::Search(_) | Dialog::Report(_) | Dialog::Why(_) => Vec::new(),

@@ -11,7 +11,7 @@ use super::{Input, PlayerView};
 use crate::player::Player;
 use crate::player::clicks::{Click, ClickGuard};
 use crate::player::message::{Move, StoryMessage};
-use crate::view::keyboard::press_next;
+use crate::view::keyboard::{press_next, press_undo};
 
 /// A click on a dialog itself is one on its backdrop, which closes it.
 const CONTROLS: &str = "button, a, label, summary, .sheet, dialog";
@@ -42,6 +42,7 @@ pub(super) fn of_window(ctx: &Context<PlayerView>, root: NodeRef) -> Vec<EventLi
     listeners.push(EventListener::new_with_options(&window, "keydown", options, move |event| {
         if let Some((event, root)) = event.dyn_ref().zip(root.cast()) {
             press_next(event, &root);
+            press_undo(event, &root);
         }
     }));
     listeners.push(follow_remote(&window, ctx));
@@ -93,6 +94,7 @@ pub(super) fn figure_keys(ctx: &Context<PlayerView>, root: NodeRef) -> Callback<
     let run = ctx.props().run.clone();
     ctx.link().batch_callback(move |event: KeyboardEvent| {
         press_next(&event, &root.cast()?);
+        press_undo(&event, &root.cast()?);
         let to = move_of_key(&event).or_else(|| move_of_remote(&event))?;
         let moves = run.story(|story| {
             story

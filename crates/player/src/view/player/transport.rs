@@ -6,12 +6,12 @@ use replicarium_table::time::milliseconds;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::screen::{Choice, Screen};
+use super::screen::Screen;
 use crate::action::Button;
-use crate::player::context::SPEEDS;
-use crate::player::message::{Control, Message, RunMessage};
+use crate::player::message::{Message, RunMessage};
 use crate::timeline::Timeline;
 use crate::view::lab_link::LabLink;
+use crate::view::run_controls::{PlayAction, Speeds, UndoStep};
 use crate::view::save::Save;
 
 const TIMELINE_STEPS: f64 = 200.0;
@@ -39,25 +39,21 @@ pub(super) fn draw(screen: &Screen<'_>, buttons: &[Button], suggests_replay: boo
 }
 
 pub(super) fn play(screen: &Screen<'_>, is_quiet: bool) -> Html {
-    let Control { id, label, message } = screen.player.play_button();
-    let icon = if screen.player.is_playing() { Icon::Pause } else { Icon::Play };
-    html! {
-        <button type="button" class={classes!(id, is_quiet.then_some("is-quiet"))} data-testid={id} onclick={screen.sends(message)}>
-            { icon.draw() }<span>{ label }</span>
-        </button>
-    }
+    let player = screen.player;
+    let action = if !player.is_playing() && player.mode().is_over() {
+        PlayAction::Replay
+    } else {
+        PlayAction::toggle(player.is_playing())
+    };
+    action.button("play", is_quiet, screen.sends(RunMessage::Play(!player.is_playing())))
 }
 
 pub(super) fn undo_and_redo(screen: &Screen<'_>) -> Html {
     let mode = screen.player.mode();
     html! {
         <>
-            <button type="button" class="undo is-quiet" data-testid="undo" disabled={!mode.can_undo()} onclick={screen.sends(RunMessage::Undo)}>
-                { Icon::Undo.draw() }{ "Undo" }
-            </button>
-            <button type="button" class="redo is-quiet" title="Redo" data-testid="redo" disabled={!mode.can_redo()} onclick={screen.sends(RunMessage::Redo)}>
-                { Icon::Redo.draw() }<span>{ "Redo" }</span>
-            </button>
+            { UndoStep::Undo.button(None, mode.can_undo().then(|| screen.sends(RunMessage::Undo))) }
+            { UndoStep::Redo.button(None, mode.can_redo().then(|| screen.sends(RunMessage::Redo))) }
         </>
     }
 }
@@ -71,9 +67,8 @@ pub(super) fn start_over(screen: &Screen<'_>, weight: Option<&'static str>) -> H
 }
 
 pub(super) fn speed(screen: &Screen<'_>) -> Html {
-    let options = SPEEDS.iter().map(|speed| speed.label).collect();
-    let chosen = screen.player.playback().speed;
-    screen.select(Choice { id: "speed", label: "Speed", options, chosen, message: Message::Speed }, false)
+    let speeds = Speeds { named: [0, 1, 2], exact: Vec::new(), chosen: screen.player.playback().speed };
+    speeds.draw(&screen.callback(Message::Speed))
 }
 
 pub(super) fn timeline(screen: &Screen<'_>) -> Option<Html> {

@@ -11,7 +11,7 @@ use replicarium_session::{Branches, Session};
 use yew::Callback;
 
 use crate::act::course::CourseAct;
-use crate::act::{Act, PlaybackAct, ServerAct};
+use crate::act::{Act, PlaybackAct, ServerAction};
 use crate::effect::Task;
 use crate::playground::InitialRuns;
 use crate::playground::lab::Lab;
@@ -65,7 +65,7 @@ impl Lab {
     }
 
     pub(super) fn kill(&mut self, server: u16) {
-        self.send(Act::OnServer(ServerId(server), ServerAct::Kill));
+        self.send(Act::OnServer(ServerId(server), ServerAction::Kill));
     }
 
     pub(super) fn is_up(&self, server: u16) -> bool {

@@ -9,6 +9,7 @@ use crate::player::message::{Message, Move, RunMessage, SearchMessage, StoryMess
 use crate::searched::is_rerun;
 use crate::source::STORIES;
 use crate::view::player::screen::Screen;
+use crate::view::run_controls::PlayAction;
 use crate::view::save::Save;
 use crate::view::search::FIX;
 use crate::walkthrough::{Step, Walkthrough};
@@ -59,10 +60,8 @@ impl StepControls<'_> {
         } else {
             Message::Story(StoryMessage::Go(Move::PlayAll))
         });
-        let play_all = html! {
-            <button type="button" class="play-all" data-testid="play-all" {onclick}>{ if is_playing { "Pause" } else { "Play all" } }</button>
-        };
-        // The last step's offer takes the place of *Play all*, so that the stage keeps its size.
+        let play_all = PlayAction::toggle(is_playing).button("play-all", false, onclick);
+        // The last step's offer takes the place of *Play*, so that the stage keeps its size.
         html! {
             <div class="story-controls" data-testid="story" data-step={(index + 1).to_string()}
                 data-moving={self.story.is_moving().to_string()}>
