@@ -12,6 +12,9 @@ use crate::geometry::Rect;
 use crate::shapes::colour_of;
 use crate::style::typeface;
 
+/// It stands for the stripes of a server in a trial, or of a corrupt copy.
+const HATCHING: &str = r##"<defs><pattern id="hatching" width="14" height="14" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="7" height="14" fill="#808080" fill-opacity=".16"/></pattern></defs>"##;
+
 /// The stage and its surroundings as a drawing. The SVG elements of `messages` pass behind the cards.
 #[must_use]
 pub fn drawing(stage: &Element, messages: &str, surroundings: &Surroundings<'_>) -> Option<Drawing> {
@@ -51,9 +54,10 @@ fn as_laid_out(stage: &Element, messages: &str, surroundings: &Surroundings<'_>)
     let ground = painted("fill", &colour_of(stage, "--ground, var(--paper)")?);
     let content = writer.layers.concat();
     let typeface = typeface::embedded_for(&content);
+    let hatching = if content.contains("url(#hatching)") { HATCHING } else { "" };
     let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\" viewBox=\"0 0 {width:.0} {height:.0}\">\
-         {typeface}<rect width=\"100%\" height=\"100%\" {ground}/>{content}</svg>\n"
+         {typeface}{hatching}<rect width=\"100%\" height=\"100%\" {ground}/>{content}</svg>\n"
     );
     Some(Drawing { svg, width, height })
 }
@@ -116,10 +120,12 @@ impl Writer<'_> {
         }
         let length =
             |name: &str| value(name).trim_end_matches("px").parse::<f64>().ok().map(|length| length * self.scale);
+        let share = value("border-top-left-radius").strip_suffix('%').and_then(|share| share.parse::<f64>().ok());
+        let radius = share.map(|share| rect.height() * share / 100.0).or_else(|| length("border-top-left-radius"));
+        let radius = radius.unwrap_or(0.0).min(rect.height() / 2.0);
         let fill = value("background-color");
         let border = length("border-top-width").unwrap_or(0.0);
         if fill != "rgba(0, 0, 0, 0)" || border > 0.0 {
-            let radius = length("border-top-left-radius").unwrap_or(f64::MAX).min(rect.height() / 2.0);
             let fill = painted("fill", &fill);
             let stroke = if border > 0.0 { painted("stroke", &value("border-top-color")) } else { String::new() };
             let dashes = match value("border-top-style").as_str() {
@@ -141,6 +147,18 @@ impl Writer<'_> {
             } else {
                 write!(self.layers[layer], r#"<rect {place} rx="{radius:.1}" {looks}/>"#).ok()?;
             }
+        }
+        if value("background-image").starts_with("repeating-linear-gradient") {
+            write!(self.layers[layer], r#"<rect {place} rx="{radius:.1}" fill="url(#hatching)"/>"#).ok()?;
+        }
+        if value("outline-style") == "dashed" {
+            let stroke = painted("stroke", &value("outline-color"));
+            let width = length("outline-width").unwrap_or(1.0);
+            write!(
+                self.layers[3],
+                r#"<rect {place} rx="8" fill="none" {stroke} stroke-width="{width:.1}" stroke-dasharray="8 5"/>"#
+            )
+            .ok()?;
         }
         let struck =
             if value("text-decoration-line") == "line-through" { r#" text-decoration="line-through""# } else { "" };

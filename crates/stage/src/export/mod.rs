@@ -56,17 +56,27 @@ impl Drawing {
     /// The PNG file, or `None` if the browser can't create it.
     pub async fn to_png(&self) -> Option<web_sys::Blob> {
         let image = HtmlImageElement::new().ok()?;
-        let url = ObjectUrl::from(self.to_svg());
+        let ratio = PIXEL_RATIO.min(SIDE_LIMIT / self.width.max(self.height).max(1.0));
+        let enlarged = self.enlarged(ratio);
+        let url = ObjectUrl::from(enlarged.to_svg());
         image.set_src(&url);
         JsFuture::from(image.decode()).await.ok()?;
-        let ratio = PIXEL_RATIO.min(SIDE_LIMIT / self.width.max(self.height).max(1.0));
-        let canvas = paint(&image, (self.width * ratio).round(), (self.height * ratio).round())?;
+        let canvas = paint(&image, enlarged.width, enlarged.height)?;
         let encoded = js_sys::Promise::new(&mut |resolve, reject| {
             if let Err(error) = canvas.to_blob(&resolve) {
                 reject.call1(&error, &error).ok();
             }
         });
         JsFuture::from(encoded).await.ok()?.dyn_into().ok()
+    }
+
+    /// The same picture with more pixels, also in the lines whose width doesn't follow the scale.
+    fn enlarged(&self, ratio: f64) -> Self {
+        let width = (self.width * ratio).round();
+        let height = (self.height * ratio).round();
+        let size = |width: f64, height: f64| format!(r#" width="{width:.0}" height="{height:.0}""#);
+        let svg = self.svg.replacen(&size(self.width, self.height), &size(width, height), 1);
+        Self { svg: svg::widen_unscaled_lines(&svg, ratio), width, height }
     }
 }
 

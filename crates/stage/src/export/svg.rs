@@ -9,9 +9,7 @@ use super::colour::translucent;
 use super::{computed, escaped, style_of};
 
 /// The style properties to inline besides the colours, with their default values.
-const STYLES: [(&str, &str); 14] = [
-    ("stroke-width", "1px"),
-    ("vector-effect", "none"),
+const STYLES: [(&str, &str); 12] = [
     ("stroke-dasharray", "none"),
     ("stroke-linecap", "butt"),
     ("stroke-linejoin", "miter"),
@@ -25,6 +23,8 @@ const STYLES: [(&str, &str); 14] = [
     ("dominant-baseline", "auto"),
     ("paint-order", "normal"),
 ];
+/// The start of the attributes of a line whose width is in pixels of the screen. The width follows.
+const UNSCALED_LINE: &str = r#" vector-effect="non-scaling-stroke" stroke-width=""#;
 /// The properties that only apply to text.
 const OF_TEXT: [&str; 7] =
     ["font-family", "font-size", "font-weight", "font-style", "letter-spacing", "text-anchor", "dominant-baseline"];
@@ -97,6 +97,12 @@ fn write_element(text: &mut String, element: &Element) -> Option<()> {
         let opacity = computed(&style, &format!("{name}-opacity")).parse().unwrap_or(1.0);
         write!(text, " {}", translucent(name, &style.get_property_value(name).ok()?, opacity)).ok()?;
     }
+    let width = computed(&style, "stroke-width");
+    if computed(&style, "vector-effect") == "non-scaling-stroke" {
+        write!(text, r#"{UNSCALED_LINE}{width}""#).ok()?;
+    } else if applies("stroke-width") && width != "1px" {
+        write!(text, r#" stroke-width="{width}""#).ok()?;
+    }
     for (name, usual) in STYLES.into_iter().filter(|(name, _)| applies(name)) {
         let value = computed(&style, name);
         if value != usual {
@@ -106,4 +112,28 @@ fn write_element(text: &mut String, element: &Element) -> Option<()> {
     text.push('>');
     write_children(text, element)?;
     write!(text, "</{tag}>").ok()
+}
+
+/// Multiplies the width of every line that keeps its width when the picture is enlarged.
+pub(super) fn widen_unscaled_lines(svg: &str, factor: f64) -> String {
+    let widened = |rest: &str| {
+        let (width, rest) = rest.split_once('"')?;
+        let width: f64 = width.trim_end_matches("px").parse().ok()?;
+        Some(format!(r#"{:.1}"{rest}"#, width * factor))
+    };
+    let parts: Vec<String> =
+        svg.split(UNSCALED_LINE).map(|part| widened(part).unwrap_or_else(|| part.to_owned())).collect();
+    parts.join(UNSCALED_LINE)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_dot_grows_with_its_picture() {
+        let picture =
+            |width: &str| format!(r#"<svg x="1"><path stroke-width="2px"/><path{UNSCALED_LINE}{width}"/></svg>"#);
+        assert_eq!(widen_unscaled_lines(&picture("8.5px"), 2.0), picture("17.0"));
+    }
 }

@@ -91,14 +91,15 @@ fn header(props: &Props, in_trial: Option<TrialVerdict>) -> Html {
         </>
     };
     let id = format!("file-{name}");
+    let class = classes!("table-name", (row.status == Status::Lost).then_some("is-lost"));
     let Some(request) = request else {
-        return html! { <div role="rowheader" tabindex="-1"><div class="table-name" data-testid={id}>{ content }</div></div> };
+        return html! { <div role="rowheader" tabindex="-1"><div {class} data-testid={id}>{ content }</div></div> };
     };
     let is_meant = matches!(meant, Some(Command::Delete { file }) if *file == row.name);
     let onclick = row.request_of_name().map(|open| request.reform(move |_| open.clone()));
     html! {
         <div role="rowheader">
-            <button type="button" tabindex="-1" class={classes!("table-name", is_meant.then_some(MEANT))} aria-haspopup="dialog" data-testid={id} {onclick}>{ content }</button>
+            <button type="button" tabindex="-1" class={classes!(class, is_meant.then_some(MEANT))} aria-haspopup="dialog" data-testid={id} {onclick}>{ content }</button>
         </div>
     }
 }
