@@ -16,8 +16,8 @@ use crate::words::{BOLD, safe_width};
 
 pub(crate) const TYPE_SIZE: f64 = 11.0;
 const HEIGHT: f64 = 18.0;
-/// The opacity of a file's hue on a chip, as in `symbols.css`.
-const TINT: f64 = 0.16;
+/// The opacity of a file's hue on a chip. The text's colour below it gives every hue enough contrast.
+const TINT: f64 = 0.62;
 /// The size of the arrow, relative to an update's symbol.
 pub(crate) const ARROW_SIZE: f64 = 0.5;
 /// A chip needs a link on which it can move this far.
@@ -48,7 +48,8 @@ pub(crate) struct MessageChip {
 pub(crate) struct Colours<'a> {
     pub(crate) border: &'a str,
     pub(crate) text: &'a str,
-    /// The opacity of the border's colour inside the chip.
+    pub(crate) ground: &'a str,
+    /// The opacity of the border's colour on that ground.
     pub(crate) tint: f64,
 }
 
@@ -125,11 +126,12 @@ impl MessageChip {
     }
 
     pub(crate) fn colours<'a>(&self, palette: &'a Palette) -> Colours<'a> {
+        let Palette { files, ink, lost, panel, quiet, safe, .. } = palette;
         match self.kind {
-            Kind::Contents { hue } => Colours { border: &palette.files[hue], text: &palette.ink, tint: TINT },
-            Kind::Ack => Colours { border: &palette.safe, text: &palette.panel, tint: 1.0 },
-            Kind::Word => Colours { border: &palette.quiet, text: &palette.ink, tint: 0.0 },
-            Kind::Refusal | Kind::Doomed => Colours { border: &palette.lost, text: &palette.lost, tint: 0.0 },
+            Kind::Contents { hue } => Colours { border: &files[hue], text: panel, ground: ink, tint: TINT },
+            Kind::Ack => Colours { border: safe, text: panel, ground: panel, tint: 1.0 },
+            Kind::Word => Colours { border: quiet, text: ink, ground: panel, tint: 0.0 },
+            Kind::Refusal | Kind::Doomed => Colours { border: lost, text: lost, ground: panel, tint: 0.0 },
         }
     }
 
@@ -151,7 +153,7 @@ impl MessageChip {
 
     /// Draws it in the context's font.
     pub(crate) fn paint(&self, context: &CanvasRenderingContext2d, palette: &Palette) {
-        let Colours { border, text, tint } = self.colours(palette);
+        let Colours { border, text, ground, tint } = self.colours(palette);
         let inner = self.rect.grown(-self.radius());
         context.begin_path();
         for (x, y, start) in [
@@ -163,7 +165,7 @@ impl MessageChip {
             context.arc(x, y, self.radius(), start, start + FRAC_PI_2).ok();
         }
         context.close_path();
-        for (colour, opacity) in [(palette.panel.as_str(), 1.0), (border, tint)] {
+        for (colour, opacity) in [(ground, 1.0), (border, tint)] {
             context.set_global_alpha(opacity);
             context.set_fill_style_str(colour);
             context.fill();

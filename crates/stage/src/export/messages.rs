@@ -64,13 +64,13 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
 }
 
 fn chip(chip: &MessageChip, size: f64, palette: &Palette) -> String {
-    let Colours { border, text, tint } = chip.colours(palette);
+    let Colours { border, text, ground, tint } = chip.colours(palette);
     let Rect { x, y, width, height } = chip.rect;
     let rect =
         format!(r#"rect x="{x:.1}" y="{y:.1}" width="{width:.1}" height="{height:.1}" rx="{:.1}""#, chip.radius());
     let fill = painted("fill", border);
     [
-        format!(r#"<{rect} {} {} stroke-width="1.5"/>"#, painted("fill", &palette.panel), painted("stroke", border)),
+        format!(r#"<{rect} {} {} stroke-width="1.5"/>"#, painted("fill", ground), painted("stroke", border)),
         format!(r#"<{rect} {fill} opacity="{tint:.2}"/>"#),
         format!(r#"<path transform="translate({:.1} {:.1}) rotate({:.1}) scale({ARROW_SIZE:.1})" d="{}" {fill}/>"#, chip.arrow().x, chip.arrow().y, chip.angle.to_degrees(), path(MessageKind::Update)),
         format!(r#"<text x="{:.1}" y="{:.1}" text-anchor="middle" font-weight="600" font-size="{:.0}" font-family="{}" {}>{}</text>"#, chip.baseline().x, chip.baseline().y, TYPE_SIZE * size, attribute(&palette.font), painted("fill", text), escaped(&chip.text)),

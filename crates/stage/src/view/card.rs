@@ -69,10 +69,12 @@ pub(super) fn ServerCard(props: &Props) -> Html {
     let is_narrow =
         if member.is_some() { node.rect.width < 48.0 } else { is_narrow(card, node, props.button.is_some()) };
     let is_role_in_note = member.is_none() && is_role_in_note(props, is_narrow);
+    let has_tray = member.is_none() && matches!(node.style, Style::Roomy(_) | Style::Tight(_));
     let class = classes!(
         "server",
         size,
         member.as_ref().map(|_| "round"),
+        if has_tray { "has-tray" } else { "is-plate" },
         member.as_ref().and_then(|member| member.edge).map(|edge| match edge {
             Edge::Left => "at-left",
             Edge::Right => "at-right",
@@ -98,7 +100,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
     let type_size = if matches!(node.style, Style::Roomy(_)) && !is_narrow && member.is_none() { 13.0 } else { 11.0 };
     let note_width = if member.is_some() { node.rect.width * 1.9 } else { node.rect.width - 6.0 };
     let content = match member {
-        Some(member) => circle(props, member),
+        Some(member) => in_ring(props, member),
         None if node.style == Style::Cell => Html::default(),
         None if node.style == Style::Box => summary(card),
         None => copies(props),
@@ -114,6 +116,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
             tabindex={menu.map(|_| if is_cell { "-1" } else { "0" })} data-target={menu.map(|_| slug.clone())}
             data-testid={slug} data-server={id.0.to_string()} data-status={card.status_word()} data-role={card.role}
             data-box={data_box(node.rect)}>
+            if !is_cell { <i class="server-light" /> }
             { content }
             if !notes.is_empty() && !matches!(node.style, Style::Box | Style::Cell) {
                 { note(&notes, type_size, note_width) }
@@ -123,7 +126,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
     }
 }
 
-/// The class of `symbols.css`.
+/// The class of `machine.css`.
 fn status_class(card: &Card) -> Option<&'static str> {
     match card.status {
         ServerStatus::Up => card.is_leader.then_some("is-primary"),
@@ -174,14 +177,14 @@ fn button(Props { card: Card { id, name, .. }, button, .. }: &Props) -> Option<H
     })
 }
 
-fn circle(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html {
+fn in_ring(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html {
     let id = props.card.id;
     let label = format!("Force a timeout on {}", props.card.name);
     let held = if votes.is_none() { props.card.featured_chip() } else { None };
     html! {
         <>
             <svg class="timer" viewBox="0 0 100 100" aria-hidden="true">
-                <circle cx="50" cy="50" r="47" pathLength="1" transform="rotate(-90 50 50)" />
+                <path d="M50 3h21a26 26 0 0 1 26 26v42a26 26 0 0 1 -26 26H29A26 26 0 0 1 3 71V29A26 26 0 0 1 29 3z" pathLength="1" />
             </svg>
             { name(&props.card) }
             <span class={classes!(role_class(&props.card), votes.map(|_| "asking"))}>{ state.clone() }</span>
@@ -299,7 +302,7 @@ fn stem(name: &str) -> &str {
     name.rsplit_once('.').map(|(stem, _)| stem).filter(|stem| !stem.is_empty()).unwrap_or(name)
 }
 
-/// A chip with its name has a `width`. On a circle it has only its text.
+/// A chip with its name has a `width`. In a ring it has only its text.
 fn chip(Props { card, node, member, open, .. }: &Props, chip: &Chip, width: Option<f64>) -> Html {
     let server = card.id;
     let file = chip.file;
@@ -328,7 +331,7 @@ fn chip(Props { card, node, member, open, .. }: &Props, chip: &Chip, width: Opti
         _ if chip.kind == "instance" => "svc".to_owned(),
         _ => version.clone(),
     };
-    // A circle is a button of its own, and its chip is too small for another.
+    // A server of a ring is a button of its own, and its chip is too small for another.
     let open = if chip.kind != "instance" && member.is_none() {
         open.as_ref().map(|open| open.reform(move |()| (server, file)))
     } else {

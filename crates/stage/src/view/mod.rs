@@ -41,7 +41,8 @@ pub use crate::words::text_width;
 /// The styles that the table shares with the stage.
 pub const SHARED_STYLES: &str = concat!(include_str!("symbols.css"), include_str!("waits.css"));
 /// The other style sheets of the stage.
-pub const STYLES: [&str; 6] = [
+pub const STYLES: [&str; 7] = [
+    include_str!("machine.css"),
     include_str!("stage.css"),
     include_str!("values.css"),
     include_str!("panels.css"),

@@ -60,8 +60,8 @@ pub(super) fn turn_timers(room: &Element, scene: &Scene, now: Time) {
         let left = timer.map_or(0.0, |timer| {
             ratio(timer.expires.since(now).as_micros(), timer.expires.since(timer.set).as_micros().max(1)).min(1.0)
         });
-        if let Some(circle) = room.query_selector(&format!("[data-server='{}'] .timer", card.id.0)).ok().flatten() {
-            set(&circle, "--timer", &format!("{left:.3}"));
+        if let Some(outline) = room.query_selector(&format!("[data-server='{}'] .timer", card.id.0)).ok().flatten() {
+            set(&outline, "--timer", &format!("{left:.3}"));
         }
     }
 }
