@@ -29,10 +29,10 @@ mod system;
 mod value;
 
 pub use configuration::{Configuration, SettingError};
+pub use files::{FILE_BYTES_LIMIT, FileError, Gap, Key, MAX_FILE_BYTES, Origin, Reading, read_files};
 #[cfg(feature = "files")]
 #[doc(hidden)]
-pub use files::InputState;
-pub use files::{FILE_BYTES_LIMIT, FileError, Gap, Key, MAX_FILE_BYTES, Origin, Reading, read_files};
+pub use files::{FaultKind, InputState};
 pub use preset::{Preset, Words};
 pub use safeguards::Safeguard;
 pub use setting::{Kind, Setting, Source, Support};

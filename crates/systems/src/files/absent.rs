@@ -1,9 +1,11 @@
 //! Settings whose input is no longer there, as after a reload: a link keeps no pasted text.
 
+use super::fault_kind::FaultKind;
 use super::reading::{Gap, Reading};
 use crate::configuration::Configuration;
 
-const ABSENT: &str = "These settings came from pasted text, which an address doesn't keep. So this is another answer, without that text's warnings. Paste it again to see them.";
+const ABSENT: &str =
+    "These settings came from pasted text, which an address doesn't keep. Paste it again to see all of its warnings.";
 const PARTLY_READ: &str = "Some of the pasted text was not read or not simulated.";
 const FAULTY: &str = "The server had a fault when its status was pasted, and may take no writes.";
 
@@ -20,6 +22,20 @@ pub enum InputState {
 }
 
 impl Reading {
+    /// The kind of [`Self::present_fault`], if that is known.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn fault_kind(&self) -> Option<FaultKind> {
+        self.fault_kind
+    }
+
+    /// Gives a reading [without input](Self::without_input) the fault that its input showed.
+    #[doc(hidden)]
+    pub fn set_fault(&mut self, kind: FaultKind) {
+        self.fault_kind = Some(kind);
+        self.present_fault = Some(kind.sentence(self.configuration.system()).to_owned());
+    }
+
     /// None if the settings were only chosen.
     #[doc(hidden)]
     #[must_use]

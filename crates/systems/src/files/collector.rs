@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::fault_kind::FaultKind;
 use super::file::{File, Place, Priority};
 use super::ignored;
 use super::reading::{FileError, Gap, Key, Origin, Reading};
@@ -79,6 +80,7 @@ pub(super) struct Collector<'a> {
     notes: Vec<String>,
     differences: Vec<String>,
     present_fault: Option<String>,
+    fault_kind: Option<FaultKind>,
     gaps: Vec<Gap>,
     gap_positions: Vec<Position>,
     /// The settings that are given by something other than an entry.
@@ -98,6 +100,7 @@ impl<'a> Collector<'a> {
             notes: Vec::new(),
             differences: Vec::new(),
             present_fault: None,
+            fault_kind: None,
             gaps: Vec::new(),
             gap_positions: Vec::new(),
             given: BTreeMap::new(),
@@ -186,7 +189,8 @@ impl<'a> Collector<'a> {
     }
 
     /// Reports what is wrong with the server now. The first such fault leads the answer.
-    pub fn present_fault(&mut self, sentence: &str) {
+    pub fn present_fault(&mut self, kind: FaultKind, sentence: &str) {
+        self.fault_kind.get_or_insert(kind);
         self.present_fault.get_or_insert_with(|| sentence.to_owned());
         self.difference(sentence);
     }
@@ -406,6 +410,7 @@ impl<'a> Collector<'a> {
             gaps: self.gaps,
             differences: self.differences,
             present_fault: self.present_fault,
+            fault_kind: self.fault_kind,
             status_limits: self.limits,
             origins,
             lacks_binary_log,

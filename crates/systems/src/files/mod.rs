@@ -17,6 +17,7 @@ mod collector;
 mod cross_checks;
 mod detect;
 mod etcd;
+mod fault_kind;
 mod file;
 mod forms;
 mod ignored;
@@ -37,6 +38,7 @@ mod unapplied;
 mod version;
 
 pub use absent::InputState;
+pub use fault_kind::FaultKind;
 pub use reading::{FileError, Gap, Key, Origin, Reading};
 
 use crate::manager::Manager;

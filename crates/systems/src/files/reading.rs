@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use super::fault_kind::FaultKind;
 use crate::configuration::{Configuration, SettingError};
 use crate::setting::{Source, Support};
 use crate::system::System;
@@ -36,6 +37,7 @@ pub struct Reading {
     pub image_version: Option<u8>,
     /// Why the server's status doesn't show how far the replicas are behind. A failover may then lose any amount.
     pub unknown_lag: Option<&'static str>,
+    pub(super) fault_kind: Option<FaultKind>,
     pub(super) status_limits: Vec<&'static str>,
     /// The settings that are not assumed.
     pub(super) origins: BTreeMap<&'static str, Origin>,
@@ -101,6 +103,7 @@ impl From<Configuration> for Reading {
             manager: None,
             differences: Vec::new(),
             present_fault: None,
+            fault_kind: None,
             observed_version: None,
             image_version: None,
             unknown_lag: None,

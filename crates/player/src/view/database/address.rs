@@ -90,7 +90,7 @@ mod tests {
             );
             let reloaded = read(&address).unwrap();
             assert_eq!(reloaded.may_hide_a_loss(), pasted.may_hide_a_loss());
-            assert!(reloaded.notes[0].contains("another answer"));
+            assert!(reloaded.notes[0].contains("Paste it again"));
             assert_eq!(reloaded.assumed, pasted.assumed);
             assert_eq!(write(&reloaded), address);
         }

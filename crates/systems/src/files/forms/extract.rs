@@ -3,6 +3,7 @@
 use std::str::FromStr;
 
 use crate::files::collector::Collector;
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::{File, Priority};
 use crate::files::reading::FileError;
 use crate::files::syntax::listing::{self, Row};
@@ -48,7 +49,7 @@ enum FindingKind {
     Storage(String),
     /// What a server does, where its settings suggest otherwise.
     Difference(String),
-    PresentFault(String),
+    PresentFault(FaultKind, String),
 }
 
 pub(in crate::files) struct Extract<'a> {
@@ -226,8 +227,8 @@ impl<'a> Extract<'a> {
         self.findings.push(Finding { line: 1, kind: FindingKind::Difference(sentence.to_owned()) });
     }
 
-    pub fn present_fault(&mut self, sentence: &str) {
-        self.findings.push(Finding { line: 1, kind: FindingKind::PresentFault(sentence.to_owned()) });
+    pub fn present_fault(&mut self, kind: FaultKind, sentence: &str) {
+        self.findings.push(Finding { line: 1, kind: FindingKind::PresentFault(kind, sentence.to_owned()) });
     }
 
     pub fn refuse(&mut self, line: usize, message: &str) {
@@ -275,7 +276,7 @@ impl<'a> Extract<'a> {
                 FindingKind::Gap { .. } if is_observed && self.manager.is_some() && !self.is_live() => {}
                 FindingKind::Storage(sentence) => collector.gap(place, sentence, None),
                 FindingKind::Difference(sentence) => collector.difference(sentence),
-                FindingKind::PresentFault(sentence) => collector.present_fault(sentence),
+                FindingKind::PresentFault(kind, sentence) => collector.present_fault(*kind, sentence),
                 FindingKind::Given { key, setting, value } => collector.give(place, key, setting, value.as_str())?,
                 FindingKind::Suggested { setting, value } => {
                     collector.estimate(setting, value.as_str()).map_err(|error| place.error(error.message))?;

@@ -2,6 +2,7 @@
 
 use super::{INCOMPLETE, NEVER_TRIED, observe_machines, observe_version, report_stalled};
 use crate::files::NODES_LIMIT;
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::names::Names;
@@ -56,6 +57,7 @@ pub(super) fn extract<'a>(file: &'a File<'a>, lines: &[Line<'a>]) -> Option<Extr
     observe_machines(line, nodes.iter().map(|node| node.address), &mut extract);
     if let Some(node) = nodes.iter().find(|node| node.is_down) {
         report_stalled(
+            FaultKind::MissingCopies,
             node.line,
             "A node is down, so some rows have fewer copies than their keyspace asks for",
             &mut extract,
@@ -77,7 +79,7 @@ pub(super) fn extract<'a>(file: &'a File<'a>, lines: &[Line<'a>]) -> Option<Extr
         let problem = format!(
             "A keyspace has a replication factor of {factor} but nodes for only {nodes}, so {level} can't be met"
         );
-        report_stalled(*line, &problem, &mut extract);
+        report_stalled(FaultKind::MissingCopies, *line, &problem, &mut extract);
     }
     Some(extract)
 }

@@ -1,6 +1,7 @@
 //! The status of etcd, or only its members.
 
 use super::{SERVERS_LIMIT, observe_machines, observe_version, report_stalled, report_voters};
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::syntax::listing::Line;
@@ -55,7 +56,12 @@ pub(super) fn extract<'a>(file: &'a File<'a>, lines: &[Line<'a>]) -> Option<Extr
         observe_version(first.version, &mut extract);
         extract.suggest(line, "unsafe-no-fsync", false);
         if 2 * endpoints.len() <= members || endpoints.iter().any(|endpoint| endpoint.has_error) {
-            report_stalled(line, "The cluster has no majority or has an alarm, so it may take no writes", &mut extract);
+            report_stalled(
+                FaultKind::NoLeader,
+                line,
+                "The cluster has no majority or has an alarm, so it may take no writes",
+                &mut extract,
+            );
         } else {
             report_voters(line, endpoints.len(), members, &mut extract);
             members = endpoints.len();

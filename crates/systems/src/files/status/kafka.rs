@@ -1,6 +1,7 @@
 //! The status of Kafka's topics, with or without the cluster's features.
 
 use super::{INCOMPLETE, NEVER_TRIED, observe_version, report_stalled};
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::ignored::BEFORE_KAFKA_4;
@@ -144,6 +145,7 @@ fn count_replicas(topic: &Topic, extract: &mut Extract) -> usize {
     let Topic { line, replicas, in_sync, .. } = *topic;
     if in_sync < topic.required().max(1) {
         report_stalled(
+            FaultKind::RefusedWrites,
             line,
             "A partition refuses acks=all, since it has no leader or too few replicas in sync",
             extract,

@@ -13,6 +13,7 @@
 //!   second, so a lag of up to 1.5 s can go unnoticed.
 
 use super::report_stalled;
+use crate::files::fault_kind::FaultKind;
 use crate::files::forms::Extract;
 
 pub(super) const OLD_COMMAND: &str =
@@ -37,7 +38,7 @@ pub(super) fn report(line: usize, lags: &[Lag], replica: &str, extract: &mut Ext
     }
     if lags.iter().all(|lag| *lag == Lag::Behind) {
         let problem = format!("Every {replica} lags by a second or more, or has stopped replying");
-        report_stalled(line, &problem, extract);
+        report_stalled(FaultKind::Lag, line, &problem, extract);
         return false;
     }
     true

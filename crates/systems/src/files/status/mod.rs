@@ -12,6 +12,7 @@ mod postgresql;
 mod redis;
 
 use super::REPLICAS_LIMIT;
+use super::fault_kind::FaultKind;
 use super::file::File;
 use super::forms::{Extract, live};
 use super::reading::FileError;
@@ -108,8 +109,8 @@ fn observe_machines<'t>(line: usize, addresses: impl Iterator<Item = &'t str>, e
 }
 
 /// Reports a state that the model can't start from. The answer is then for the cluster once it is repaired.
-fn report_stalled(line: usize, problem: &str, extract: &mut Extract) {
-    extract.present_fault(&format!("{problem}."));
+fn report_stalled(kind: FaultKind, line: usize, problem: &str, extract: &mut Extract) {
+    extract.present_fault(kind, &format!("{problem}."));
     extract.gap(
         line,
         "The server's present state is not simulated, so the answer is for the cluster once it is repaired.",

@@ -2,6 +2,7 @@
 
 use super::lag::{self, Lag};
 use super::{observe_machines, observe_version, report_stalled, report_voters};
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::File;
 use crate::files::forms::replica_set::Voters;
 use crate::files::forms::{Extract, replica_set};
@@ -76,7 +77,12 @@ fn count_members(root: Item, voters: &Voters, extract: &mut Extract) {
     let line = root.line;
     observe_machines(line, voters.with_data.iter().copied(), extract);
     let Some(primary) = root.find("primary") else {
-        return report_stalled(line, "The replica set has no primary, so it takes no writes", extract);
+        return report_stalled(
+            FaultKind::NoLeader,
+            line,
+            "The replica set has no primary, so it takes no writes",
+            extract,
+        );
     };
     let hosts = running(root, &voters.with_data);
     let arbiters = running(root, &voters.arbiters).len();
@@ -107,7 +113,12 @@ fn read_concerns(root: Item, voters: &Voters, extract: &mut Extract) {
     extract.give(line, "w", "w", w);
     let needed = majority(voters.count()).min(voters.with_data.len());
     if w == "majority" && running(root, &voters.with_data).len() < needed {
-        report_stalled(line, "Writes hang now, because too few members with data are up for w: majority", extract);
+        report_stalled(
+            FaultKind::HangingCommits,
+            line,
+            "Writes hang now, because too few members with data are up for w: majority",
+            extract,
+        );
     }
     extract.give(line, "j", "j", write.find("j").map_or("default", Item::text));
     let reads_majority = root.get("defaults/defaultReadConcern/level").text() == "majority";

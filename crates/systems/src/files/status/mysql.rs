@@ -1,6 +1,7 @@
 //! The status of MySQL or MariaDB.
 
 use super::{INCOMPLETE, OWN_HOST, ReplicaCount, observe_machines, observe_replicas, observe_version, report_stalled};
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::syntax::listing::{Line, Row};
@@ -130,7 +131,7 @@ fn replication(status: &Status, line: usize, connected: usize, extract: &mut Ext
     if acking < awaited {
         let problem =
             format!("Commits hang now, because they wait for {awaited} of the replicas and {acking} can answer");
-        report_stalled(line, &problem, extract);
+        report_stalled(FaultKind::HangingCommits, line, &problem, extract);
         replicas.needed = awaited;
     } else if acking < connected {
         extract.difference(&format!(

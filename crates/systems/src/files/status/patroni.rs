@@ -1,6 +1,7 @@
 //! The lines of `patronictl` that come before PostgreSQL's status.
 
 use super::report_stalled;
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::Priority;
 use crate::files::forms::Extract;
 use crate::files::patroni::DYNAMIC_FILE;
@@ -42,7 +43,12 @@ impl<'t> Patroni<'t> {
         let mut has_fallen_back = false;
         if self.chooses_standbys() && synchronous == 0 {
             if self.is_on("synchronous_mode_strict") {
-                report_stalled(1, "Commits hang now, because strict mode has no synchronous standby", extract);
+                report_stalled(
+                    FaultKind::HangingCommits,
+                    1,
+                    "Commits hang now, because strict mode has no synchronous standby",
+                    extract,
+                );
             } else {
                 extract.difference(
                     "`synchronous_mode` is on, but no standby is synchronous now, so commits wait for none.",

@@ -3,6 +3,7 @@
 use super::lag::{self, Lag};
 use super::patroni::Patroni;
 use super::{INCOMPLETE, OWN_HOST, ReplicaCount, observe_machines, observe_replicas, observe_version, report_stalled};
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::syntax::listing::{self, Line};
@@ -193,7 +194,12 @@ fn read_server(status: &Status, extract: &mut Extract) {
         extract.gap(row.line, "This database has unlogged tables, which a crash empties. To judge only the others, connect to another database.", None);
     }
     if let Some(row) = status.get("hanging commits").filter(|row| row.value != "0") {
-        report_stalled(row.line, "A statement that began over 3 s ago is waiting for a standby", extract);
+        report_stalled(
+            FaultKind::HangingCommits,
+            row.line,
+            "A statement that began over 3 s ago is waiting for a standby",
+            extract,
+        );
     }
 }
 
@@ -314,7 +320,7 @@ fn named_standbys(status: &Status, standbys: &[Standby], level: CommitLevel, ext
                     list.count,
                     awaited.len()
                 );
-                report_stalled(row.line, &problem, extract);
+                report_stalled(FaultKind::HangingCommits, row.line, &problem, extract);
             }
             count.needed = list.count;
         }

@@ -3,6 +3,7 @@
 use super::lag::{self, Lag};
 use super::{INCOMPLETE, OWN_HOST, ReplicaCount, observe_machines, observe_replicas, observe_version, report_stalled};
 use crate::files::SENTINELS_LIMIT;
+use crate::files::fault_kind::FaultKind;
 use crate::files::file::File;
 use crate::files::forms::Extract;
 use crate::files::syntax::listing::{self, Line, Row};
@@ -132,12 +133,18 @@ fn count_replicas(status: &Status, line: usize, extract: &mut Extract) {
     let needed = if is_checked { extract.parse(status.reply("min-replicas-to-write")).unwrap_or(0) } else { 0 };
     if online < needed {
         report_stalled(
+            FaultKind::RefusedWrites,
             line,
             "Writes are refused now, because fewer replicas are connected than `min-replicas-to-write`",
             extract,
         );
     } else if replicas.len() < needed {
-        report_stalled(line, "`min-replicas-to-write` is met only by counting a replica that lags", extract);
+        report_stalled(
+            FaultKind::MissingCopies,
+            line,
+            "`min-replicas-to-write` is met only by counting a replica that lags",
+            extract,
+        );
     }
     observe_replicas(line, "connected_slaves", "replicas", ReplicaCount { connected: replicas.len(), needed }, extract);
 }
@@ -154,7 +161,12 @@ fn check_storage(status: &Status, line: usize, extract: &mut Extract) {
     let used: u64 = extract.parse(status.field("used_memory")).unwrap_or(0);
     let limit: u64 = extract.parse(status.field("maxmemory")).unwrap_or(0);
     if limit > 0 && used >= limit && status.has("maxmemory_policy", "noeviction") {
-        report_stalled(line, "Writes are refused now, because the server has reached `maxmemory`", extract);
+        report_stalled(
+            FaultKind::RefusedWrites,
+            line,
+            "Writes are refused now, because the server has reached `maxmemory`",
+            extract,
+        );
     }
     let is_rewriting = status.has("aof_rewrite_in_progress", "1") || status.has("aof_rewrite_scheduled", "1");
     if is_rewriting && status.has("aof_last_rewrite_time_sec", "-1") {
@@ -163,7 +175,12 @@ fn check_storage(status: &Status, line: usize, extract: &mut Extract) {
     extract.warn(1, "A restart undoes a CONFIG SET that was not saved. Give the server's file too, to check that.");
     for key in ["aof_last_write_status", "rdb_last_bgsave_status"] {
         if let Some(row) = status.field(key).filter(|row| row.value != "ok") {
-            report_stalled(row.line, "The last write to disk has failed, so a crash can lose more", extract);
+            report_stalled(
+                FaultKind::DiskError,
+                row.line,
+                "The last write to disk has failed, so a crash can lose more",
+                extract,
+            );
         }
     }
 }
