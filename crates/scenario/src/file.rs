@@ -32,7 +32,7 @@ use crate::syntax::document::{self, Document, Override};
 use crate::syntax::texts;
 use crate::system::SystemForm;
 use crate::validation::references;
-use crate::{Presentation, SCENARIO_VERSION, Scenario, StagePart};
+use crate::{Presentation, SCENARIO_VERSION, Scenario, ScenarioView, StagePart};
 
 /// The default seed.
 pub(crate) const SEED: u64 = 61;
@@ -60,6 +60,8 @@ struct ScenarioForm {
     /// The optional parts that the stage draws. They don't change the run.
     #[serde(default)]
     show: Vec<StagePart>,
+    /// The view in which readers see the scenario. By default the page chooses. It doesn't change the run.
+    view: Option<ScenarioView>,
     /// The random seed, unless the run overrides it. Defaults to 61.
     seed: Option<Seed>,
     /// How long the run lasts, measured from the start of the scenario. Defaults to "5 s".
@@ -374,7 +376,9 @@ impl ScenarioForm {
         let steps = if overrides.is_empty() { steps } else { Vec::new() };
         // An override may take a file away.
         let bad = bad_values(&self.bad, overrides.is_empty().then_some(&scenario))?;
-        Ok((scenario, Presentation { names, steps, show: self.show.clone(), bad }))
+        let undone = (1..).zip(&self.tries).filter(|(_, form)| form.undone_from.is_some());
+        let undone = undone.map(|(number, _)| number).collect();
+        Ok((scenario, Presentation { names, steps, show: self.show.clone(), view: self.view, undone, bad }))
     }
 
     fn scenario(
@@ -430,8 +434,7 @@ impl ScenarioForm {
     fn plan(&self, on: Option<usize>) -> Result<Vec<(String, TimedCommand)>, Problem> {
         let mut plan = Vec::new();
         let varied = on.and_then(|number| Some((number, self.tries.get(number - 1)?)));
-        let is_left_out =
-            |at: &AtForm| varied.is_some_and(|(_, form)| form.without.iter().any(|name| at.is_named(name)));
+        let is_left_out = |at: &AtForm| varied.is_some_and(|(_, form)| form.omits(at));
         for (number, at) in (1..).zip(&self.at) {
             let field = format!("at[{number}]");
             let commands = at.timed_commands(&field, number)?;

@@ -38,7 +38,7 @@ pub use limits::{
 #[doc(hidden)]
 pub use on_demand::load_reader;
 use on_demand::reader;
-pub use presentation::Presentation;
+pub use presentation::{Presentation, ScenarioView};
 use replicarium_engine::client::{WORKLOAD_FILES_LIMIT, workload_file_name};
 use replicarium_engine::notation::Names;
 pub use replicarium_engine::notation::{exact as exact_span, shown as shown_span, span as parse_span};

@@ -4,7 +4,7 @@
 //! settings, and applies its changes to the plan. So a link, a command line or a page that carries overrides carries
 //! variations too.
 
-use replicarium_engine::notation::Whole;
+use replicarium_engine::notation::{Duration, Whole};
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::quoted;
 use serde::Deserialize;
@@ -54,6 +54,9 @@ pub(crate) struct TryForm {
     /// The names of the `[[at]]` entries to omit.
     #[serde(default)]
     pub without: Vec<String>,
+    /// Makes it a run that was undone. It omits the `[[at]]` entries from this time on, and a story shows the change
+    /// between its steps and the others as an undo.
+    pub undone_from: Option<Duration>,
     /// Scheduled commands to add, possibly in place of omitted ones.
     #[serde(default)]
     pub at: Vec<AtForm>,
@@ -97,7 +100,7 @@ impl TryForm {
             texts::check(&format!("{field}.{name}"), text, limit)?;
         }
         let changes = [self.set.len(), self.without.len(), self.at.len(), usize::from(self.seed.is_some())];
-        if changes.iter().sum::<usize>() == 0 {
+        if changes.iter().sum::<usize>() == 0 && self.undone_from.is_none() {
             return Err(Problem::new(field, "expected something to change: set, seed, without or [[try.at]]"));
         }
         let counts = [("set", self.set.len(), TRY_SETTINGS_LIMIT), ("at", planned + self.at.len(), PLAN_LIMIT)];
@@ -153,6 +156,11 @@ impl TryForm {
     pub fn expectations(&self, number: usize, end: Span) -> Result<Vec<Expectation>, Problem> {
         let entries = (1..).zip(&self.expect);
         entries.map(|(index, expect)| expect.expectation(&format!("try[{number}].expect[{index}]"), end)).collect()
+    }
+
+    /// Whether it leaves out an entry of the scenario's plan.
+    pub fn omits(&self, at: &AtForm) -> bool {
+        self.undone_from.is_some_and(|from| at.time.0 >= from.0) || self.without.iter().any(|name| at.is_named(name))
     }
 
     /// Checks that each name in `without` belongs to an entry of the plan.

@@ -14,13 +14,14 @@ use crate::syntax::document::{self, Document, Override};
 use crate::writer::command::toml_string;
 
 /// The fields that don't affect a run, and those that are compared as a whole.
-const NOT_SETTINGS: [&str; 15] = [
+const NOT_SETTINGS: [&str; 16] = [
     "version",
     "title",
     "teaches",
     "story",
     "invitation",
     "show",
+    "view",
     "bad",
     "seed",
     "until",
@@ -91,7 +92,7 @@ impl Scenario {
     }
 
     /// Its variations as TOML, for a scenario with another plan. `without` has the names that each omits from that plan.
-    /// Their steps are only kept `with_steps`.
+    /// Any further variations are left out, and the steps are only kept `with_steps`.
     #[doc(hidden)]
     #[must_use]
     pub fn variations_text(&self, without: &[Vec<String>], with_steps: bool) -> String {
@@ -111,7 +112,12 @@ impl Scenario {
                 text.extend(["without = [", &names.join(", "), "]\n"]);
             }
         }
-        let steps = tables("step").filter(|step| with_steps && step.contains_key("variation"));
+        let is_kept = |step: &&DeTable<'_>| {
+            let number = step.get("variation").and_then(|value| value.get_ref().as_integer());
+            let number = number.and_then(|number| usize::from_str_radix(number.as_str(), number.radix()).ok());
+            with_steps && number.is_some_and(|number| number <= without.len())
+        };
+        let steps = tables("step").filter(is_kept);
         text.extend(steps.map(|step| section("[[step]]", step)));
         text
     }
