@@ -33,6 +33,16 @@ const NOT_SETTINGS: [&str; 16] = [
     VARIATION,
 ];
 
+/// The fields that describe the servers and what they run, as opposed to what the clients do with them.
+const CLUSTER_FIELDS: [&str; 7] = ["system", "cluster", "network", "disk", "protocol", "policy", "backups"];
+
+/// TOML in two parts, because the top-level keys of a document come before all its tables.
+#[derive(Default)]
+struct DesignText {
+    keys: String,
+    tables: String,
+}
+
 impl Scenario {
     /// The settings in its text and its overrides, as keys such as `protocol.acks` with their values. The plan is not
     /// included.
@@ -66,6 +76,20 @@ impl Scenario {
     /// no story, and the number of coordinators is explicit, since its default depends on the plan.
     #[must_use]
     pub fn design_text(&self) -> String {
+        let DesignText { keys, tables } = self.design_fields(&|_| true);
+        keys + &tables
+    }
+
+    /// Like [`Self::design_text`], but with the servers, the settings and the backups of another scenario.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn design_text_with_cluster_of(&self, other: &Self) -> String {
+        let own = self.design_fields(&|key| !CLUSTER_FIELDS.contains(&key));
+        let cluster = other.design_fields(&|key| CLUSTER_FIELDS.contains(&key));
+        [own.keys, cluster.keys, own.tables, cluster.tables].concat()
+    }
+
+    fn design_fields(&self, is_wanted: &dyn Fn(&str) -> bool) -> DesignText {
         let mut overrides = self.overrides_in_effect();
         overrides
             .push(Override { key: "cluster.coordinators".to_owned(), value: self.settings.coordinators.to_string() });
@@ -74,9 +98,12 @@ impl Scenario {
         let mut keys = String::new();
         let mut tables = String::new();
         // It has been parsed before, so this can't fail.
-        let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) else { return keys };
+        let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) else {
+            return DesignText::default();
+        };
         for (key, value) in document.root() {
             match (key.get_ref().as_ref(), value.get_ref()) {
+                (key, _) if !is_wanted(key) => {}
                 ("show", DeValue::Array(parts)) if parts.is_empty() => {}
                 (key @ "show", value) => keys.push_str(&assignment(key, value)),
                 (key, _) if NOT_SETTINGS.contains(&key) && key != "bad" => {}
@@ -88,7 +115,7 @@ impl Scenario {
                 (key, value) => keys.push_str(&assignment(key, value)),
             }
         }
-        keys + &tables
+        DesignText { keys, tables }
     }
 
     /// Its variations as TOML, for a scenario with another plan. `without` has the names that each omits from that plan.

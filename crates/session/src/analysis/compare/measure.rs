@@ -131,6 +131,17 @@ impl Measure {
     }
 }
 
+/// Milliseconds with one decimal below a second, else seconds with three.
+pub(super) fn shown_span(span: Span) -> String {
+    let micros = span.as_micros();
+    if micros >= 1_000_000 {
+        let milliseconds = micros / 1_000;
+        return format!("{}.{:03} s", milliseconds / 1_000, milliseconds % 1_000);
+    }
+    let tenths = (micros + 50) / 100;
+    format!("{}.{} ms", tenths / 10, tenths % 10)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

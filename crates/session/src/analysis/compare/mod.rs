@@ -8,6 +8,7 @@ mod contender;
 mod first;
 mod happening;
 mod identity;
+mod latency;
 mod measure;
 mod outcome;
 mod setup;
@@ -285,10 +286,11 @@ impl Comparison {
         self.end.as_ref().map_or_else(Vec::new, |[a, b]| table::rows(a, b))
     }
 
-    /// A summary of the outcomes, in one or two sentences; empty until the comparison has finished.
+    /// A summary of the outcomes, in a few sentences; empty until the comparison has finished.
     #[must_use]
     pub fn summary(&self) -> String {
-        self.end.as_ref().map_or_else(String::new, |[a, b]| table::summary(a, b))
+        let writes = self.timelines.of.each_ref().map(|timeline| &timeline.writes);
+        self.end.as_ref().map_or_else(String::new, |[a, b]| table::summary(a, b, writes))
     }
 
     fn outcomes(&self) -> [RunOutcome; 2] {

@@ -5,7 +5,8 @@ use replicarium_engine::replication::{Description, Roles};
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::counted;
 
-use super::measure::{Favours, Judgement, Measure};
+use super::latency::{self, WriteTimes};
+use super::measure::{Favours, Judgement, Measure, shown_span};
 use super::outcome::{Recovery, RunOutcome};
 
 /// The summary mentions a difference of more than one in this many operations.
@@ -193,8 +194,8 @@ fn percentile(times: &Times, of: impl Fn(&Times) -> Span) -> Measure {
     if times.count == 0 { Measure::Missing } else { Measure::Percentile(of(times)) }
 }
 
-/// Summarizes the table in one or two sentences.
-pub(super) fn summary(a: &RunOutcome, b: &RunOutcome) -> String {
+/// Summarizes the table in a few sentences.
+pub(super) fn summary(a: &RunOutcome, b: &RunOutcome, writes: [&WriteTimes; 2]) -> String {
     let rows = rows(a, b);
     let find = |key: &str| rows.iter().find(|row| row.key == key);
     let mut sentences = Vec::new();
@@ -225,7 +226,7 @@ pub(super) fn summary(a: &RunOutcome, b: &RunOutcome) -> String {
         .or_else(|| answered(find("readsOk")?, "answers", "read"))
         .or_else(|| answered(find("callsOk")?, "answers", "call"))
         .or_else(|| without_primary(find("withoutPrimary")?, leader(a, b)))
-        .or_else(|| write_latency(find("timeToOkP50")?));
+        .or_else(|| find("timeToOkP50").and_then(|row| latency::sentences(row.a, row.b, writes)));
     sentences.extend(difference);
     if sentences.is_empty() {
         let differs = rows.iter().any(|row| row.is_shown() && row.differs());
@@ -258,27 +259,6 @@ fn without_primary(row: &OutcomeRow, leader: &str) -> Option<String> {
     let (Measure::Span(a), Measure::Span(b)) = (row.a, row.b) else { return None };
     let is_long = a.as_micros().abs_diff(b.as_micros()) >= LONG.as_micros();
     is_long.then(|| format!("A has no {leader} for {}, compared with {} for B.", shown_span(a), shown_span(b)))
-}
-
-fn write_latency(row: &OutcomeRow) -> Option<String> {
-    if row.judgement == Judgement::Same {
-        return None;
-    }
-    let delta = row.a.delta(row.b)?;
-    let amount = shown_span(Span::from_micros(delta.unsigned_abs()));
-    let direction = if delta > 0 { "later" } else { "sooner" };
-    Some(format!("At the median, B acknowledges a write {amount} {direction}."))
-}
-
-/// Milliseconds with one decimal below a second, else seconds with three.
-pub(super) fn shown_span(span: Span) -> String {
-    let micros = span.as_micros();
-    if micros >= 1_000_000 {
-        let milliseconds = micros / 1_000;
-        return format!("{}.{:03} s", milliseconds / 1_000, milliseconds % 1_000);
-    }
-    let tenths = (micros + 50) / 100;
-    format!("{}.{} ms", tenths / 10, tenths % 10)
 }
 
 fn shown_bytes(bytes: u64) -> String {

@@ -13,6 +13,7 @@ use replicarium_engine::world::{Event, EventKind, Importance};
 use super::contender::{Contender, Side};
 use super::happening::{Happening, Landmark, TOLD_LIMIT, is_failed_read, is_notable, landmark};
 use super::identity::Names;
+use super::latency::WriteTimes;
 use crate::session::Session;
 
 /// An interval in which a group has no primary.
@@ -31,6 +32,7 @@ pub(super) struct Timeline {
     pub is_cut: bool,
     /// The epochs, each with its start time.
     pub epochs: Vec<(Span, u64)>,
+    pub writes: WriteTimes,
     vacancies: Vec<Vacancy>,
     primaries: BTreeMap<GroupId, ServerId>,
     /// The groups whose primary has stepped down, but may resume.
@@ -87,6 +89,7 @@ impl Timeline {
         for event in session.events().skip(self.read) {
             let at = event.at.since(session.start());
             self.follow(at, &event);
+            self.writes.follow(session, at, &event);
             if can_lose(&event) {
                 suspects.insert(at);
             }
@@ -216,6 +219,7 @@ impl Timeline {
         for Vacancy { group, until, .. } in &mut self.vacancies {
             if *group == filled && until.is_none() {
                 *until = Some(at);
+                self.writes.on_failover(at, filled);
             }
         }
     }

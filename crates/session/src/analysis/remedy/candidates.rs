@@ -6,6 +6,7 @@ use replicarium_engine::check::LostWrite;
 use replicarium_engine::replication::{DataType, Description, Failover, Policy, PolicyRemedy, Roles};
 use replicarium_engine::sim::EventId;
 use replicarium_engine::world::{Command, FileRequest, ServiceDescription};
+use replicarium_scenario::embedding::without_entry;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
 use super::change::{RemedyChange, by_cost, services, sort_by_cost};
@@ -203,6 +204,27 @@ impl Design {
         let mut changed = self.changed(changes);
         changed.plan.clone_from(&self.scenario.plan);
         settings_for(changes, &self.scenario, &changed)
+    }
+
+    /// Another scenario with the changes, also in its plan. None if no overrides of its text make them.
+    pub(crate) fn applied_to(&self, original: &Scenario, changes: &[RemedyChange]) -> Option<Scenario> {
+        let is_dropped = |timed: &TimedCommand| self.translate(changes, std::slice::from_ref(timed)).is_empty();
+        let mut scenario = original.clone();
+        while let Some(index) = scenario.plan.iter().position(is_dropped) {
+            let removal = without_entry(&scenario, index + 1)?;
+            scenario = scenario.set(&removal.key, &removal.value).ok()?;
+        }
+        let design = Self { scenario: Arc::new(scenario), ..self.clone() };
+        let settings = design.overrides(changes);
+        if settings.is_empty() {
+            return None;
+        }
+        let overrides = [&design.scenario.overrides[..], &settings].concat();
+        let changed = Scenario::parse_with(&original.file_name(), &original.source, &overrides).ok()?;
+        // The entries of the text need not be in the order of the plan.
+        let expected = self.translate(changes, &original.plan);
+        let has_same_times = changed.plan.iter().map(|timed| timed.at).eq(expected.iter().map(|timed| timed.at));
+        has_same_times.then_some(changed)
     }
 
     /// What to change and what it costs, in the words of the protocol that the file has in the `changed` run.

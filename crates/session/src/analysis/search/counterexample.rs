@@ -5,7 +5,8 @@ use std::sync::Arc;
 use replicarium_engine::check::Invariant;
 use replicarium_engine::replication::counted;
 use replicarium_engine::text::shortened;
-use replicarium_scenario::{Scenario, StepMoment, TEXT_LIMIT_CHARACTERS, toml_string};
+use replicarium_engine::world::{Command, EventKind};
+use replicarium_scenario::{Scenario, StepMoment, TEXT_LIMIT_CHARACTERS, TimedCommand, toml_string};
 
 use super::fault::is_counted;
 use super::origin::{Origin, Target};
@@ -14,10 +15,10 @@ use super::script;
 use super::settings::{SearchError, SearchGoal};
 use super::shrink::Shrinker;
 use super::story::{self, CounterexampleStep};
-use super::trial::ReachedGoal;
+use super::trial::{ReachedGoal, ScheduleRun};
 use crate::analysis::Step;
 use crate::analysis::experiment::recovery::{restoration, restored};
-use crate::session::Session;
+use crate::session::{Session, command_label};
 
 /// A schedule that breaks the design.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,6 +51,9 @@ pub struct Counterexample {
     /// How the failure came about, without what a restore would then do.
     #[doc(hidden)]
     pub cause: String,
+    /// Each of the [faults](Self::faults) in a few words, in order.
+    #[doc(hidden)]
+    pub fault_labels: Vec<String>,
 }
 
 impl Counterexample {
@@ -118,6 +122,7 @@ impl Counterexample {
             scenario,
             forecast,
             cause,
+            fault_labels: fault_labels(origin, trial),
         }))
     }
 
@@ -136,6 +141,21 @@ impl Counterexample {
     pub fn session(&self) -> Session {
         Session::new(&self.scenario, self.scenario.seed)
     }
+}
+
+/// An added server is named, because later faults and steps refer to it.
+fn fault_labels(origin: &Origin, trial: &ScheduleRun) -> Vec<String> {
+    let events = trial.session.events().skip(origin.session.events().len());
+    let mut added = events.iter().filter_map(|event| match event.kind {
+        EventKind::ServerAdded { server, .. } => Some(server),
+        _ => None,
+    });
+    let faults = trial.commands(origin).iter().filter(|timed| is_counted(&timed.command));
+    let label = |timed: &TimedCommand| {
+        let server = if matches!(timed.command, Command::AddServer { .. }) { added.next() } else { None };
+        server.map_or_else(|| command_label(&timed.command), |server| format!("add the server {server}"))
+    };
+    faults.map(label).map(|label| trial.session.named(label)).collect()
 }
 
 fn explain(session: &Session, target: &Target, failure: ReachedGoal) -> (String, Vec<Step>) {

@@ -88,6 +88,13 @@ impl SearchRemedy {
         (needs_none || !settings.is_empty()).then_some(settings)
     }
 
+    /// A scenario with the changes, also in its plan. None if no overrides of its text make them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn applied_to(&self, scenario: &Scenario) -> Option<Scenario> {
+        self.design.applied_to(scenario, &self.changes)
+    }
+
     /// The equivalent commands in a run with the changes. Some may be dropped.
     #[doc(hidden)]
     #[must_use]

@@ -1,6 +1,6 @@
 //! Tells a failing run as the steps of a story.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use replicarium_engine::replication::{Describe as _, Importance, Property};
@@ -50,6 +50,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
         event.kind.is_read_of_instance() || call_of(&event.kind).is_some_and(|call| !requests.contains(&call))
     };
     let mut leader = target.roles.leader;
+    let mut untold_retries = count_retries(session, known);
     let events = session.events().skip(session.events().before_time(session.start()).len());
     for event in events.iter().skip_while(|event| event.id < first.map_or(own, |first| first.min(own))) {
         if let Some((Moment::NewLeader, server)) = Moment::of(&event.kind, target.group) {
@@ -67,6 +68,13 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
             Some(step) if Some(event.id) == last_read => step.sentence.clone(),
             Some(_) => session.sentence(&event),
             None if is_of_traffic(&event) => continue,
+            None if event.id >= own && retried(&event).is_some() => {
+                match retried(&event).and_then(|operation| untold_retries.remove(&operation)) {
+                    None => continue,
+                    Some(1) => session.sentence(&event),
+                    Some(count) => format!("{} It retries {count} times in all.", session.sentence(&event)),
+                }
+            }
             None if event.id >= own && (is_of_log || is_narrated(&event, target) || is_handler(&event)) => {
                 session.sentence(&event)
             }
@@ -84,6 +92,19 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
     steps
 }
 
+fn retried(event: &Event) -> Option<OperationId> {
+    if let EventKind::OperationRetried { operation, .. } = event.kind { Some(operation) } else { None }
+}
+
+/// How often each request was retried after the first `known` events. The story tells them all in one step.
+fn count_retries(session: &Session, known: usize) -> BTreeMap<OperationId, usize> {
+    let mut counts = BTreeMap::new();
+    for operation in session.events().skip(known).iter().filter_map(|event| retried(&event)) {
+        *counts.entry(operation).or_default() += 1;
+    }
+    counts
+}
+
 /// The call that an event begins or ends.
 fn call_of(kind: &EventKind) -> Option<OperationId> {
     match *kind {
@@ -98,13 +119,9 @@ fn call_of(kind: &EventKind) -> Option<OperationId> {
 fn is_narrated(event: &Event, target: &Target) -> bool {
     match (&event.kind, Moment::of(&event.kind, target.group)) {
         (_, Some((Moment::Response | Moment::NewLeader, _)))
-        | (
-            EventKind::OperationStarted { .. }
-            | EventKind::OperationRetried { .. }
-            | EventKind::Truncated { .. }
-            | EventKind::ServerRemoved { .. },
-            _,
-        ) => true,
+        | (EventKind::OperationStarted { .. } | EventKind::Truncated { .. } | EventKind::ServerRemoved { .. }, _) => {
+            true
+        }
         (
             EventKind::WorkloadChanged { .. }
             | EventKind::Protocol { .. }
