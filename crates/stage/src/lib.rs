@@ -2,7 +2,7 @@
 //!
 //! The stage draws these things without being asked:
 //!
-//! - Servers, badges, copies and messages look as in the table: see `view/symbols.css` and `message_chip.rs`.
+//! - Servers, badges, copies and messages look as in the table: see `view/machine.css` and `message_chip.rs`.
 //! - A message with an edit shows its change, such as “+3”. A primary or a CRDT's site lists its last changes, and
 //!   marks a duplicate *ignored* or *again*.
 //! - Time and replies look as in the table too: see [`requests`], [`countdown`], [`service_queue`] and [`reply`].

@@ -163,6 +163,8 @@ pub(crate) enum Act {
     ToggleSidebar,
     /// Indexes more events of a newly opened run.
     IndexSlice,
+    /// Runs the trials for the services' verdicts, which are too slow for a frame.
+    Verdicts,
     Open(Dialog),
     CloseDialog,
     /// Opens the write dialog for an existing file, filled with its text if it has any.

@@ -111,6 +111,11 @@ impl Monitor {
 
     pub(crate) fn watch(&mut self, operations: Vec<OperationId>) {
         self.user_operations.extend(operations);
+        self.hurry();
+    }
+
+    /// Makes the next refresh take a new view.
+    pub(crate) fn hurry(&mut self) {
         self.snapshot.hurry();
     }
 

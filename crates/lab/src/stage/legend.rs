@@ -40,10 +40,14 @@ const MESSAGES: [LegendEntry; 10] = [
 const SERVERS: [LegendEntry; 7] = [
     entry("l-server", CARD, "running server"),
     entry("l-leader", CARD, "the one that takes writes"),
-    entry("l-paused", "M-11 -6 h22 v12 h-22 Z M-5 -6 v12 M0 -6 v12 M5 -6 v12", "paused"),
+    entry("l-paused", CARD, "paused"),
     entry("l-crashed", CARD, "crashed"),
     entry("l-down", CARD, "killed"),
-    entry("l-timer", "M0 -9 a9 9 0 1 1 -9 9", "time left until an election"),
+    entry(
+        "l-timer",
+        "M0 -9 h4 a5 5 0 0 1 5 5 v8 a5 5 0 0 1 -5 5 h-8 a5 5 0 0 1 -5 -5 v-4",
+        "time left until an election",
+    ),
     entry("l-bar", "M-11 -2 h14 v4 h-14 Z", "bar: its last 64 updates"),
 ];
 
@@ -84,7 +88,7 @@ const CELLS: [LegendEntry; 5] = [
     entry("l-cell-fresh", SQUARE, "up to date"),
     entry("l-cell-behind", SQUARE, "behind or faulty"),
     entry("l-cell-leader", SQUARE, "takes writes"),
-    entry("l-server", SQUARE, "joining"),
+    entry("l-cell-empty", SQUARE, "joining"),
     entry("l-down", SQUARE, "paused, crashed or killed"),
 ];
 

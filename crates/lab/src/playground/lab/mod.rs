@@ -63,6 +63,8 @@ pub(super) struct Lab {
     /// The view that the page's address asks for.
     linked_view: Option<View>,
     is_index_slice_pending: bool,
+    /// Meanwhile the run stops, and the old picture stays.
+    awaits_verdicts: bool,
     tasks: Vec<Task>,
     /// The element around the stage, the table or the diagram.
     container: NodeRef,
@@ -99,6 +101,7 @@ impl Lab {
             comparison: ComparisonMode::default(),
             linked_view,
             is_index_slice_pending: false,
+            awaits_verdicts: false,
             tasks: Vec::new(),
             container: NodeRef::default(),
             runs,
@@ -137,7 +140,9 @@ impl Lab {
         self.monitor.begin_message();
         let is_frame = matches!(act, Act::Frame(_));
         let mut render = self.dispatch(act);
-        render |= self.sync_table();
+        if render || !self.awaits_verdicts {
+            render |= self.sync_table();
+        }
         if render || !is_frame {
             self.sync_panels();
         }

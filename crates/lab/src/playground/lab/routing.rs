@@ -18,7 +18,7 @@ impl Lab {
     /// Lets the course and the comparison intercept a message; returns whether to render.
     pub(super) fn dispatch(&mut self, act: Act) -> bool {
         // Background work continues in every mode.
-        if matches!(act, Act::IndexSlice | Act::Export(ExportAct::Slice)) {
+        if matches!(act, Act::IndexSlice | Act::Verdicts | Act::Export(ExportAct::Slice)) {
             return self.route(act);
         }
         let act = self.resolve(act);
@@ -61,6 +61,7 @@ impl Lab {
         match act {
             Act::Frame(at_ms) => render = self.frame(at_ms),
             Act::IndexSlice => render = self.index_slice(out),
+            Act::Verdicts => render = self.try_verdicts(),
             Act::HashChanged => render = self.visit(&dom::fragment()),
             Act::Playback(act) => {
                 let limit = self.course.next_pause(session);

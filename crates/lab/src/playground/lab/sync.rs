@@ -11,6 +11,10 @@ use crate::time::throttle::Due;
 
 impl Lab {
     pub(super) fn frame(&mut self, at_ms: f64) -> bool {
+        if self.awaits_verdicts {
+            return false;
+        }
+        let out = &mut Effects::default();
         let from = self.runs.session().now();
         let limit = self.course.next_pause(self.runs.session());
         let render = match self.playback.frame(at_ms, self.runs.session_mut(), self.monitor.snapshot(), limit) {
@@ -25,12 +29,29 @@ impl Lab {
                 self.monitor.follow_messages(self.runs.session(), backlog);
                 false
             }
+            FrameOutcome::Advanced(due) if self.needs_verdicts(due) => {
+                self.awaits_verdicts = true;
+                out.later(Act::Verdicts);
+                false
+            }
             FrameOutcome::Advanced(due) => self.refresh(due),
         };
-        let out = &mut Effects::default();
         self.course.pause_at_limit(from, self.runs.session(), out);
         self.perform_all(out);
         render || !self.playback.is_playing()
+    }
+
+    /// Whether drawing this frame would run trials. The table follows every frame, and the stage only some.
+    fn needs_verdicts(&self, due: Due) -> bool {
+        let snapshot = self.monitor.snapshot();
+        let is_drawn = self.current_view() == View::Table || snapshot.is_due(self.runs.session(), due);
+        is_drawn && !snapshot.verdicts.are_current(self.runs.session())
+    }
+
+    pub(super) fn try_verdicts(&mut self) -> bool {
+        self.awaits_verdicts = false;
+        self.monitor.hurry();
+        self.refresh(Due::ALL)
     }
 
     pub(super) fn refresh(&mut self, due: Due) -> bool {

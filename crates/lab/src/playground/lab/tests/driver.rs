@@ -38,6 +38,10 @@ impl Lab {
     /// Sends a message, and finishes the work that it starts.
     pub(super) fn send(&mut self, act: Act) {
         self.update(act);
+        self.finish_tasks();
+    }
+
+    pub(super) fn finish_tasks(&mut self) {
         while !self.tasks.is_empty() {
             for task in self.take_tasks() {
                 // Measuring needs a document.

@@ -51,3 +51,20 @@ fn the_first_backup_continues_the_run_and_the_next_asks_before_it_drops_a_file()
     lab.send(Act::Branch(BranchAct::Undo));
     assert_eq!(lab.dialogs.current(), None);
 }
+
+#[test]
+fn no_frame_runs_the_trials_of_a_verdict() {
+    let mut lab = Lab::with_scenario("active-standby");
+    lab.play_for(0);
+    lab.kill(1);
+    let tried_at = |lab: &Lab| lab.monitor.snapshot().verdicts.tried_at();
+    let at_kill = tried_at(&lab);
+    for at_ms in (100..2_000).step_by(100) {
+        let before = tried_at(&lab);
+        lab.update(Act::Frame(f64::from(at_ms)));
+        assert_eq!(tried_at(&lab), before, "at {at_ms} ms");
+        lab.finish_tasks();
+    }
+    assert!(tried_at(&lab) > at_kill);
+    assert!(lab.monitor.snapshot().verdicts.are_current(lab.runs.session()));
+}
