@@ -42,28 +42,28 @@ pub(crate) fn Tools(Props { can_heal, service, can_back_up, locks, protocol, top
     names::shown(html! {
         <div class="tools">
             if let Some(service) = service {
-                <button key="call" data-testid="call" aria-disabled={locks.mark(&Command::Call { service: service.clone() })} onclick={call(service, act)}>
-                    <kbd>{ "W" }</kbd>{ format!("Call {}", labels::fit(service, 16)) }</button>
+                <button key="call" title="Call the service (W)" data-testid="call" aria-disabled={locks.mark(&Command::Call { service: service.clone() })} onclick={call(service, act)}>
+                    { format!("Call {}", labels::fit(service, 16)) }</button>
             } else {
-                <button key="write" data-testid="write-open" aria-disabled={write} onclick={send(|| Act::Open(Dialog::Write(Draft::default())))}>
-                    <kbd>{ "W" }</kbd>{ "Write a file" }</button>
+                <button key="write" title="Write a file (W)" data-testid="write-open" aria-disabled={write} onclick={send(|| Act::Open(Dialog::Write(Draft::default())))}>
+                    { "Write a file" }</button>
             }
-            <button key="add" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
-                <kbd>{ "A" }</kbd>{ "Add a server" }</button>
+            <button key="add" title="Add a server (A)" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
+                { "Add a server" }</button>
             if *can_back_up {
                 <button key="back-up" data-testid="back-up" onclick={send(|| Act::Backup(BackupTask::BackUp))}>{ "Back up" }</button>
             }
-            <button key="partition" class="instrument" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the rest"
-                onclick={send(|| Act::Open(Dialog::Partition))}><kbd>{ "P" }</kbd>{ "Partition" }</button>
+            <button key="partition" class="instrument" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the rest (P)"
+                onclick={send(|| Act::Open(Dialog::Partition))}>{ "Partition" }</button>
             <button key="heal" class={(!can_heal).then_some("idle instrument")} data-testid="heal-all" aria-disabled={locks.mark(&Command::HealAll)}
-                title={if *can_heal { "Restore every link" } else { "All links are healthy" }} onclick={send(|| Act::Apply(Command::HealAll))}>
-                <kbd>{ "H" }</kbd>{ "Restore the links" }</button>
-            <button key="command" class="instrument" data-testid="command-open" aria-disabled={locks.marks(&Act::Open(Dialog::Command))} title="Type a command or change a setting"
-                onclick={send(|| Act::Open(Dialog::Command))}><kbd>{ ":" }</kbd>{ "Command" }</button>
-            <button key="policy" data-testid="policy-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::Open))} title="Change the protocol and its settings"
-                onclick={send(|| Act::Policy(PolicyAct::Open))}><kbd>{ "E" }</kbd>{ "Settings…" }</button>
-            <button key="chaos" class="instrument" data-testid="chaos-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::ToggleChaos))} title="Random faults and client workload"
-                onclick={send(|| Act::Policy(PolicyAct::ToggleChaos))}><kbd>{ "C" }</kbd>{ "Chaos" }</button>
+                title={if *can_heal { "Restore every link (H)" } else { "All links are healthy" }} onclick={send(|| Act::Apply(Command::HealAll))}>
+                { "Restore the links" }</button>
+            <button key="command" class="instrument" data-testid="command-open" aria-disabled={locks.marks(&Act::Open(Dialog::Command))} title="Type a command or change a setting (:)"
+                onclick={send(|| Act::Open(Dialog::Command))}>{ "Command" }</button>
+            <button key="policy" data-testid="policy-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::Open))} title="Change the protocol and its settings (E)"
+                onclick={send(|| Act::Policy(PolicyAct::Open))}>{ "Settings…" }</button>
+            <button key="chaos" class="instrument" data-testid="chaos-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::ToggleChaos))} title="Random faults and client workload (C)"
+                onclick={send(|| Act::Policy(PolicyAct::ToggleChaos))}>{ "Chaos" }</button>
             <details key="legend" class="legend">
                 <summary>{ "Legend" }</summary>
                 { legend::draw(*protocol, *topology) }

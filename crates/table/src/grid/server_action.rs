@@ -55,7 +55,7 @@ impl ServerAction {
             Self::CutOff => "It runs, but no message gets in or out.",
             Self::RestoreLinks => "Every link that is cut works again.",
             Self::Restart => "It starts with whatever its disk has.",
-            Self::Pause => "It stops answering, and keeps its memory.",
+            Self::Pause => "It freezes, and keeps its memory.",
             Self::Resume => "It handles the messages that have waited.",
             Self::Wipe => "Its disk is erased while it runs.",
             Self::Promote => "It becomes the primary. Writes that it lacks are lost.",
