@@ -71,7 +71,7 @@ test("the gallery and the examples of every protocol need no second program", as
   for (const [slug, part] of [["quorum-overlap", "server-S1"], ["erasure-any-two", "rebuilt-state"], ["raft-election", "log-S5"]]) {
     await navigate(page, "examples");
     await page.getByRole("searchbox").fill(slug);
-    await page.getByTestId(`example-${slug}`).locator("svg .server").first().waitFor();
+    await page.getByTestId(`example-${slug}`).locator("svg .mini-server").first().waitFor();
     await page.getByTestId(`example-${slug}`).click();
     await page.getByTestId(part).waitFor();
   }
@@ -112,7 +112,7 @@ test("a run is kept behind the gallery", async () => {
   await page.getByTestId("button-S3").click();
   await says(page.getByTestId("server-S3"), /killed/);
   await navigate(page, "examples");
-  await page.getByTestId("example-split-brain").locator("svg .server").first().waitFor();
+  await page.getByTestId("example-split-brain").locator("svg .mini-server").first().waitFor();
   await page.goBack();
   await says(page.getByTestId("server-S3"), /killed/);
   await close(page);
@@ -252,8 +252,8 @@ test("the gallery has a thumbnail for each example, and incidents name their sou
     await topic.locator("summary").press("Enter");
     await topic.locator("li").first().waitFor();
   }
-  await until(async () => (await examples.filter({ has: page.locator("svg .server") }).count()) >= Math.max(50, await examples.count()), "the thumbnails are drawn");
-  assert.equal(await examples.filter({ hasNot: page.locator("svg .server") }).count(), 0);
+  await until(async () => (await examples.filter({ has: page.locator("svg .mini-server") }).count()) >= Math.max(50, await examples.count()), "the thumbnails are drawn");
+  assert.equal(await examples.filter({ hasNot: page.locator("svg .mini-server") }).count(), 0);
   assert.equal(await examples.filter({ hasText: /Source: .+ Simplified: .+/ }).count(), 2);
   await assertAccessible(page);
   await page.getByRole("searchbox").fill("real incident");

@@ -1,5 +1,6 @@
 //! The built-in scenarios by topic, and the sources of those that retell a real incident.
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use replicarium_scenario::embedding::from_toml;
@@ -19,6 +20,7 @@ pub(crate) struct Gallery {
     incidents: Vec<Incident>,
     similar: Vec<Similar>,
     keywords: Vec<Keywords>,
+    key_steps: BTreeMap<String, usize>,
 }
 
 /// Stories that share the card of another.
@@ -80,6 +82,11 @@ impl Gallery {
 
     pub(crate) fn keywords(&self, slug: &str) -> impl Iterator<Item = &str> {
         self.keywords.iter().filter(move |one| one.scenarios.iter().any(|known| known == slug)).map(|one| &*one.words)
+    }
+
+    /// The step that a story's picture shows, counted from 1.
+    pub(crate) fn key_step(&self, slug: &str) -> Option<usize> {
+        self.key_steps.get(slug).copied()
     }
 
     pub(crate) fn incident(&self, slug: &str) -> Option<&Incident> {

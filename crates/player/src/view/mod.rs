@@ -30,6 +30,7 @@ pub mod share;
 pub(crate) mod shared_run;
 pub mod style;
 mod terms;
+pub mod thumbnail;
 mod time_slice;
 pub mod update;
 mod why;

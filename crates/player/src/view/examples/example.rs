@@ -2,11 +2,16 @@
 
 use std::sync::{Arc, LazyLock};
 
+use replicarium_engine::sim::Span;
 use replicarium_scenario::Scenario;
 use replicarium_table::opening::with_settings;
 use replicarium_table::website;
 
-use crate::gallery::WEBSITE;
+use crate::gallery::{GALLERY, WEBSITE};
+use crate::view::thumbnail::Moment;
+
+/// The website has no story, so its picture shows the first visitors.
+const WEBSITE_MOMENT: Moment = Moment::At(Span::from_millis(300));
 
 static WEBSITE_SCENARIO: LazyLock<Option<Arc<Scenario>>> =
     LazyLock::new(|| with_settings(&Scenario::free_play(), &website::settings()).ok().map(Arc::new));
@@ -35,7 +40,32 @@ impl Example {
         Some(Self { slug, title: &scenario.title, teaches: &scenario.teaches, story: &scenario.story, scenario })
     }
 
+    pub(super) fn key_moment(self) -> Moment {
+        GALLERY.key_step(self.slug).map_or(WEBSITE_MOMENT, Moment::Step)
+    }
+
     pub(super) fn address(self) -> String {
         format!("#/{}{}", if self.slug == WEBSITE { "" } else { "example/" }, self.slug)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view::thumbnail::Picture;
+
+    #[test]
+    fn every_example_has_a_picture_of_its_own() {
+        let mut pictures: Vec<(&str, Picture)> = Vec::new();
+        let mut alike = Vec::new();
+        for example in GALLERY.stories().chain([WEBSITE]).filter_map(Example::of) {
+            let slug = example.slug;
+            assert!(slug == WEBSITE || GALLERY.key_step(slug).is_some(), "{slug} has no key step");
+            let picture = Picture::of(example.scenario, example.key_moment());
+            let picture = picture.unwrap_or_else(|| panic!("{slug} doesn't reach its key step"));
+            alike.extend(pictures.iter().filter(|(_, other)| *other == picture).map(|(other, _)| (*other, slug)));
+            pictures.push((slug, picture));
+        }
+        assert_eq!(alike, []);
     }
 }

@@ -4,7 +4,6 @@ mod example;
 mod lesson_link;
 mod page;
 mod search;
-mod thumbnail;
 
 use replicarium_scenario::Scenario;
 use yew::prelude::*;

@@ -9,12 +9,13 @@ use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::example::Example;
-use super::thumbnail::Thumbnail;
 use super::{search, source};
 use crate::gallery::{GALLERY, GalleryTopic};
+use crate::view::thumbnail::Thumbnail;
 
 pub(super) fn draw(fragment: &str) -> Html {
-    html! { <><style>{ include_str!("examples.css") }</style><Page query={search::read(fragment)} /></> }
+    let styles = concat!(include_str!("../thumbnail/thumbnail.css"), include_str!("examples.css"));
+    html! { <><style>{ styles }</style><Page query={search::read(fragment)} /></> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -142,7 +143,10 @@ impl Page {
 
     fn card(&self, example: Example, similar: &[Example]) -> Html {
         let face = html! {
-            <><Thumbnail scenario={Arc::clone(example.scenario)} /><b>{ example.title }</b><span>{ example.teaches }</span></>
+            <>
+                <Thumbnail scenario={Arc::clone(example.scenario)} moment={example.key_moment()} />
+                <b>{ example.title }</b><span class="teaches">{ example.teaches }</span>
+            </>
         };
         let other = |(index, other): (usize, &Example)| {
             html! { <>{ if index == 0 { "See also: " } else { " · " } }{ self.link(*other, other.title.into()) }</> }
