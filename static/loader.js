@@ -93,6 +93,14 @@ function showFront(bindings) {
     root.remove();
   });
   bindings.mountFront(root);
+  // The header's link to the lab takes the run along, as the toolbar's own does in a frame.
+  document.querySelector("[data-testid=site-lab]")?.addEventListener("click", (event) => {
+    const link = shadow.querySelector(".toolbar > .open");
+    if (link instanceof HTMLAnchorElement) {
+      event.preventDefault();
+      link.dispatchEvent(new MouseEvent("click", event));
+    }
+  });
   void placeholder?.handOver(shadow);
 }
 

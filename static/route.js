@@ -55,14 +55,6 @@
     Object.assign(window, { replicariumHasStyles: hasStyles });
     document.head.append(link);
   }
-  try {
-    const theme = localStorage.getItem("replicarium-theme");
-    if (theme === "light" || theme === "dark") {
-      dataset.theme = theme;
-    }
-  } catch {
-    // Without storage the system's theme applies.
-  }
   for (const type of ["popstate", "hashchange"]) {
     addEventListener(type, (event) => {
       if (view() !== dataset.view) {

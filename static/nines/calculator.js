@@ -25,7 +25,7 @@ export class Calculator {
   #pane = element("div", { class: "pane", role: "group", tabindex: "0" });
   #anyLoss = element("p", { class: "aside", "data-testid": "any-loss" });
   #tabs = TABS.map((view) => button(view, () => this.#open(view)));
-  #showLoss = button("", () => this.#open("Loss"), "primary");
+  #showLoss = button("", () => this.#open("Loss"), "next");
   #reset = button("Reset the inputs", () => this.#edit({}), "link");
   #result = element("div", { class: "result" }, this.#sentence, this.#goal, this.#pane, this.#anyLoss,
     element("div", { class: "actions" }, this.#showLoss, ...this.#tabs));

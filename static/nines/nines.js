@@ -18,7 +18,7 @@ const loading = () => element("p", { class: "status", role: "status" }, "Loading
 
 // A server that renders pages may import this module, and has no elements.
 export class ReplicariumNines extends (globalThis.HTMLElement ?? Object) {
-  #root = element("div", { class: "root", part: "frame" }, loading());
+  #root = element("div", { class: "root calculator", part: "frame" }, loading());
   /** @type {Calculator | undefined} */
   #calculator;
   /** @type {Model | undefined} */

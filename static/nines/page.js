@@ -1,10 +1,4 @@
-// The page around the calculator. It applies the lab's theme before the first paint, and keeps the inputs in the address.
-
-try {
-  document.documentElement.dataset.theme = localStorage.getItem("replicarium-theme") ?? "auto";
-} catch {
-  // Without storage the system's theme applies.
-}
+// The page around the calculator. It keeps the inputs in the address.
 
 void customElements.whenDefined("replicarium-nines").then(() => {
   const calculator = /** @type {import("./nines.js").ReplicariumNines} */ (document.querySelector("replicarium-nines"));

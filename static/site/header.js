@@ -1,7 +1,15 @@
-// Opens the header's menus, and marks the link of the current page. A page in a frame has no header.
+// Applies the visitor's theme, opens the header's menus, and marks the link of the current page. A page in a frame has no header.
 import "./platform-links.js";
 {
   document.documentElement.toggleAttribute("data-embedded", parent !== self);
+  try {
+    const theme = localStorage.getItem("replicarium-theme");
+    if (theme === "light" || theme === "dark") {
+      document.documentElement.dataset.theme = theme;
+    }
+  } catch {
+    // Without storage the system's theme applies.
+  }
 
   /**
    * The part of the site that an address belongs to.

@@ -1,7 +1,7 @@
 // Shows a file so that it can be copied instead of downloaded. It is in this folder because the workshop imports it at run time.
 
 const COPY_DIALOG_STYLES = `
-  dialog { box-sizing: border-box; width: 36em; padding: 16px 20px; border: 1px solid #888; border-radius: 12px; font: 16px/1.4 "Segoe UI", system-ui, sans-serif; overflow-wrap: anywhere }
+  dialog { box-sizing: border-box; width: 36em; padding: 16px 20px; border: 1px solid #888; border-radius: 12px; font: 16px/1.4 var(--font, system-ui, sans-serif); overflow-wrap: anywhere }
   dialog::backdrop { background: #0c0f1380 }
   h2 { margin: 0; font-size: 20px }
   p { margin: 8px 0 }

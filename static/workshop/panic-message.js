@@ -3,13 +3,13 @@
 const PANIC_STYLES = `
   :host {
     display: grid; grid-area: 1 / 1 / -1 / -1; box-sizing: border-box; height: 100%; overflow: auto; border: 1px solid #8886; border-radius: 12px;
-    font: 16px/1.45 "Segoe UI", system-ui, sans-serif; color: CanvasText; background: Canvas;
+    font: 16px/1.45 var(--font, system-ui, sans-serif); color: CanvasText; background: Canvas;
   }
   div { max-width: 28em; margin: auto; padding: 20px 24px }
   h2 { margin: 0; font-size: 20px }
   p { margin: 10px 0 }
   button { min-height: 44px; margin: 6px 10px 0 0; padding: 0 18px; border: 1px solid #888; border-radius: 8px; font: inherit; color: inherit; background: none; cursor: pointer }
-  button:first-of-type { border-color: #0072b2; color: #fff; background: #0072b2 }`;
+  button:first-of-type { border-color: #0a66c2; color: #fff; background: #0a66c2 }`;
 
 /**
  * @param {string} advice what the buttons do

@@ -110,7 +110,7 @@ for (const [name, launch] of [["Firefox", firefox], ["WebKit", webkit]]) {
     const browser = await launch(context);
     const page = await open(browser);
     await takeGuide(browser, page);
-    await page.click(".toolbar .open");
+    await page.click("[data-testid=site-lab]");
     await killInLab(browser, await attach(browser, "lab"));
   });
 

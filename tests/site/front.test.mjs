@@ -173,7 +173,7 @@ test("a dropped picture shows on each server that has a copy, and goes along to 
   await page.getByTestId("button-S2").click();
   await until(async () => (await widths()).length === 2, "the killed server's copy is gone");
 
-  await page.getByTestId("open-lab").click();
+  await navigate(page, "site-lab");
   await page.getByTestId("details-toggle").click();
   await page.getByTestId("ledger-row-me-scaled.jpg").waitFor();
   assert.equal(await page.getByTestId("server-S2").getAttribute("data-status"), "killed");
@@ -297,7 +297,7 @@ test("older addresses open the lab, a reload stays there, and Back returns to th
   await page.goBack();
   await page.getByTestId("caption").waitFor();
 
-  await page.getByTestId("open-lab").click();
+  await navigate(page, "site-lab");
   await isLab();
   const link = new URL(page.url()).hash;
   await page.getByTestId("front-page").click();

@@ -34,7 +34,7 @@ async function waitingPage(prepare) {
 const picture = (host) =>
   host.evaluate((element) =>
     globalThis.probe.settled(() =>
-      [...element.shadowRoot.querySelectorAll(".table-server, .table-client, .table-file, .table-cell, .table-warnings, .caption, .table-extension button, .table-lanes rect, .play, .open")].map((part) => {
+      [...element.shadowRoot.querySelectorAll(".table-server, .table-client, .table-file, .table-cell, .table-warnings, .caption, .table-extension button, .table-lanes rect, .play, .share")].map((part) => {
         const { x, y, width, height } = part.getBoundingClientRect();
         return { text: part.textContent.replaceAll(/\s/g, ""), box: [x, y, width, height] };
       }),

@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { article, events, figure } from "./article.mjs";
 import { dist, folder, serve, visit } from "./browser.mjs";
-import { assertAccessible, says } from "./simple.mjs";
+import { assertAccessible, navigate, says } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 const SLOW = { timeout: 240_000 };
@@ -132,7 +132,7 @@ test("a figure with only that button tells a find, and goes back to its own run"
 
 test("the lab opens a find as a branch, with its steps", async () => {
   const page = await open("#/example/ack-none");
-  await page.getByTestId("open-lab").click();
+  await navigate(page, "site-lab");
   await page.getByTestId("details-toggle").click();
   await page.getByTestId("tab-audit").click();
   await page.getByTestId("search").click();

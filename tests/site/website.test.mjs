@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
-import { assertAccessible, misplaced, says, speedUp, tap } from "./simple.mjs";
+import { assertAccessible, misplaced, navigate, says, speedUp, tap } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 const PHONE = { width: 390, height: 664 };
@@ -72,7 +72,7 @@ test("the front page gets a website, whose settings, visitors and marks survive 
 test("the lab continues the website in its table", async () => {
   const page = await visit(`${site.origin}/#/website`);
   await page.getByTestId("more-website").click();
-  await page.getByText("Open the lab").click();
+  await navigate(page, "site-lab");
   await page.locator("html[data-view=lab]").waitFor();
   await says(page.getByTestId("wanted-website"), /2/);
   await says(page.getByTestId("visitors-page"), /Meet at 7/);

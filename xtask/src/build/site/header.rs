@@ -16,16 +16,17 @@ pub fn add(page: &str, path: &str, template: &str) -> Result<String> {
     let description = between(head, "<meta name=\"description\" content=\"", "\"").unwrap_or_default();
     let title = html_escape::decode_html_entities(title);
     let preview = preview(&html_escape::encode_double_quoted_attribute(&title), description, &root);
-    // The main page has both files in its text.
-    let files = if path == "index.html" {
-        String::new()
+    // The main page has both files in its text. Another page's own styles come later, and so override the site's.
+    let head = if path == "index.html" {
+        head.to_owned()
     } else {
-        format!(
-            "<link rel=\"stylesheet\" href=\"{root}site/header.css\" />\n<script src=\"{root}site/header.js\"></script>\n"
-        )
+        let files = format!(
+            "\n<link rel=\"stylesheet\" href=\"{root}site/site.css\" />\n<script src=\"{root}site/header.js\"></script>"
+        );
+        head.replacen("</title>", &format!("</title>{files}"), 1)
     };
     let header: String = template.replace("{{root}}", &root).lines().map(str::trim).collect();
-    Ok(format!("{head}{preview}{files}</head>{}\n{header}{}", &rest[..body], &rest[body..]))
+    Ok(format!("{head}{preview}</head>{}\n{header}{}", &rest[..body], &rest[body..]))
 }
 
 /// The Open Graph tags of a page. The texts must already be escaped.

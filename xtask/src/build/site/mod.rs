@@ -16,7 +16,10 @@ use crate::project::Project;
 use crate::system::files;
 
 /// The files of `static/` that are published as they are.
-const COPIES: [&str; 5] = ["article.css", "article.js", "favicon.svg", "site/header.css", "site/preview.png"];
+const COPIES: [&str; 4] = ["article.css", "article.js", "favicon.svg", "site/preview.png"];
+/// The files of `static/` that are published with their imports in place.
+const INLINED: [&str; 3] = ["site/header.js", "site/site.css", "embed/launch.css"];
+const TYPEFACE: &str = "crates/stage/src/style/figtree.woff2";
 const ARTICLES: [&str; 2] = ["article.html", "article-2.html"];
 
 /// Writes a site whose front page works. Its lab says that it is still being compiled.
@@ -27,10 +30,14 @@ pub fn begin(project: &Project) -> Result<()> {
     for name in COPIES.iter().chain(&ARTICLES) {
         files::write(&site.join(name), files::read(&sources.join(name))?)?;
     }
-    let header = files::read_text(&sources.join("site/header.js"))?;
-    files::write(&site.join("site/header.js"), inline(&sources.join("site"), &header, &mut Vec::new())?)?;
+    files::write(&site.join("site/figtree.woff2"), files::read(&project.root().join(TYPEFACE))?)?;
     notices::add_to_site(project)?;
     files::copy_folder(&sources.join("embed"), &site.join("embed"))?;
+    for name in INLINED {
+        let source = sources.join(name);
+        let folder = source.parent().unwrap_or(&sources);
+        files::write(&site.join(name), inline(folder, &files::read_text(&source)?, &mut Vec::new())?)?;
+    }
     files::copy_folder(&project.root().join("exercises"), &site.join("exercises"))?;
     student_copies::replace_exercises(&site.join("exercises"))?;
     let styles = inline(&sources, &files::read_text(&sources.join("lab.css"))?, &mut Vec::new())?;
