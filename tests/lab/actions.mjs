@@ -1,5 +1,7 @@
 // What a visitor does in the lab and in the course, in several steps.
 
+import { projectFile } from "./engine.mjs";
+
 export async function kill(lab, server) {
   await lab.click(`server-${server}`, "action-kill");
   await lab.expect(`server-${server}`, "data-status", "killed");
@@ -68,6 +70,12 @@ export async function pickScenario(lab, { slug, title }) {
 export async function chooseFile(lab, name, text, inputId = "scenario-file") {
   const input = await lab.find(inputId);
   await input.setInputFiles({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
+}
+
+/** A client writes all the time in this scenario. */
+export async function openBusyCluster(lab) {
+  await chooseFile(lab, "at-work.toml", projectFile("scenarios/at-work.toml"));
+  await lab.find("copy-S1-diary.txt");
 }
 
 export function dropFiles(lab, files) {

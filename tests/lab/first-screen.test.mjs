@@ -17,17 +17,29 @@ test("the lab opens with few controls, and Show details brings the instruments",
   const controls = await lab.measure(controlsAroundTable);
   assert.ok(controls.length <= 25, controls.join(", "));
   assert.doesNotMatch(await lab.textAt("body"), /\b(seed|epoch|event|stage|space-time|history|partition|command|policy|chaos)\b/i);
+  assert.doesNotMatch(await lab.textAt("body"), /\b(scenario|acks?|behind|in memory|at risk|bytes)\b/i);
+  assert.equal((await lab.textAt("main")).match(/\?/g).length, 1, "it asks one question");
+  await lab.expectText("copy-S1-notes.txt", "Meet at 7");
   await lab.click("details-toggle");
   const more = await lab.measure(controlsAroundTable);
   assert.deepEqual(["view-stage", "view-spacetime", "partition-open", "command-open", "chaos-open", "stop"].filter((id) => !more.includes(id)), []);
 }));
 
-test("on a phone, every row of the table is in sight", () => withLab(withDefaultView(PHONE), "?lab", async (lab) => {
+/** The controls in the window that something else covers. */
+function coveredControls() {
+  const isCovered = (control) => {
+    const { x, y, width, height } = control.getBoundingClientRect();
+    return !control.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  };
+  return [...document.querySelectorAll("#app :is(button, select)")].filter((one) => one.checkVisibility() && isCovered(one)).map((one) => one.textContent);
+}
+
+test("on a phone, every row of the table is in sight, and nothing covers a control", () => withLab(withDefaultView(PHONE), "?lab", async (lab) => {
   await lab.find("table");
   const top = (selector) => document.querySelector(selector).getBoundingClientRect().top;
   const lastRowEnds = await lab.measure(() => document.querySelector(".table-rows").getBoundingClientRect().bottom);
   assert.ok(lastRowEnds <= (await lab.measure(top, ".page > footer")));
-  await lab.click("try-1");
+  assert.deepEqual(await lab.measure(coveredControls), []);
 }));
 
 test("a server's menu closes with a click elsewhere, and Escape closes the settings after a change", () => withLab(DESKTOP, "?lab", async (lab) => {

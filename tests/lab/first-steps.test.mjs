@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { DESKTOP, PHONE, onEach, withLab } from "../site/lab.mjs";
-import { closeDialog, fillFile, kill, write } from "./actions.mjs";
+import { closeDialog, fillFile, kill, openBusyCluster, write } from "./actions.mjs";
 import { IDLE } from "./engine.mjs";
 import { DEFAULT_LAB } from "./samples.mjs";
 
@@ -28,6 +28,7 @@ function recordSteps() {
 }
 
 test("all four steps of an update are seen without writing anything, and at real speed they don't flicker", () => onEach([DESKTOP, PHONE], DEFAULT_LAB, async (lab) => {
+  await openBusyCluster(lab);
   await lab.find("ripple");
   await lab.evaluate(recordSteps);
   for (const step of ["S1, the primary, gets the update", "it sends the update to S2 and S3", "each replica acks", "the next update can start"]) {
@@ -49,6 +50,7 @@ test("all four steps of an update are seen without writing anything, and at real
 }));
 
 test("watch an update, kill the primary, read back and restart", () => withLab(DESKTOP, DEFAULT_LAB, async (lab) => {
+  await openBusyCluster(lab);
   await lab.locate("[data-testid=ripple][data-step]:not([data-step=''])");
   await lab.setSpeed("1×");
   await kill(lab, "S1");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { DESKTOP, PHONE, onEach, withLab } from "../site/lab.mjs";
-import { audit, chooseFile, closeDialog, dropFile, fillFile, inspect, kill, pause, readBack } from "./actions.mjs";
+import { audit, chooseFile, closeDialog, dropFile, fillFile, inspect, kill, openBusyCluster, pause, readBack } from "./actions.mjs";
 import { IDLE } from "./engine.mjs";
 import { DEFAULT_LAB, INVALID_SCENARIO, MANUAL_FAILOVER, dark } from "./samples.mjs";
 
@@ -101,6 +101,7 @@ test("the tour of the lab, on one sheet", () => withLab(DESKTOP, DEFAULT_LAB, as
     const data = await saveShot(lab, `tour-${String(number).padStart(2, "0")}`);
     figures.push(`<div><img width="100%" src="data:image/png;base64,${data}">${number}. ${caption}</div>`);
   };
+  await openBusyCluster(lab);
   await lab.locate("[data-testid=ripple][data-step]:not([data-step=''])");
   await take("An update goes from S1, the primary, to its replicas.");
   await lab.click("server-S1");

@@ -3,7 +3,7 @@
 import { test } from "node:test";
 
 import { DESKTOP, withDefaultView, withLab } from "../site/lab.mjs";
-import { write } from "./actions.mjs";
+import { openBusyCluster, write } from "./actions.mjs";
 import { DEFAULT_LAB, LAPTOP, sample } from "./samples.mjs";
 
 const PROTOCOLS = ["raft", "primary-replica", "chain", "quorum", "multi-primary", "erasure"];
@@ -21,6 +21,7 @@ function isInSight(id) {
 }
 
 test("the table offers to undo a loss, and to restore from a backup", () => withLab(withDefaultView(LAPTOP), DEFAULT_LAB, async (lab) => {
+  await openBusyCluster(lab);
   await lab.setSpeed("1×");
   await lab.click("button-S1");
   await accept(lab, "Undo, and save it");

@@ -1,5 +1,6 @@
 //! A question and the variations that the learner can run to answer it.
 
+use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use crate::browser::dom;
@@ -81,7 +82,7 @@ impl Component for Question {
                 }
                 if is_varied {
                     <button key="original" class="is-quiet original" data-testid="original" onclick={back}>
-                        { "↶ Back" }<span key="rest">{ " to the original scenario" }</span>
+                        { Icon::ArrowLeft.draw() }<b>{ "Back" }<span>{ " to the original scenario" }</span></b>
                     </button>
                 }
             </div>
@@ -99,12 +100,13 @@ fn item(
         let choose = choose.clone();
         Callback::from(move |_: MouseEvent| choose.emit(Some(index)))
     };
+    let icon = if choice.on { Icon::RotateCcw } else { Icon::Play };
     html! {
         <li key={index} ref={if choice.on { running.clone() } else { NodeRef::default() }}>
             <button class={classes!("try", choice.on.then_some("on"))} aria-current={choice.on.then_some("true")} data-testid={format!("try-{}", index + 1)} {onclick}>
-                <span key="mark" class="sign" aria-hidden="true">{ if choice.on { "↻" } else { "▶" } }</span>
-                <b key="title">{ &choice.title }</b>
-                <small key="note">{ if choice.on { format!("running · {}", choice.note) } else { choice.note.clone() } }</small>
+                { icon.draw() }
+                <b>{ &choice.title }</b>
+                <small>{ if choice.on { format!("running · {}", choice.note) } else { choice.note.clone() } }</small>
             </button>
             if let Some(outcome) = &choice.outcome {
                 { result(index, outcome, hurry) }

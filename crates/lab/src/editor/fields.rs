@@ -1,6 +1,7 @@
 //! The editor's form controls. Each edits one field of the file and shows that field's error.
 
 use replicarium_course::{Field, Manuscript};
+use replicarium_stage::style::Icon;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::html::Scope;
 use yew::prelude::*;
@@ -55,7 +56,7 @@ impl Form<'_> {
             let path = path.clone();
             change(move |manuscript| manuscript.remove(&path))
         });
-        html! { <button key="remove" type="button" class="is-icon is-quiet" aria-label={label.to_owned()} title={label.to_owned()} data-testid={test} {onclick}>{ "✕" }</button> }
+        html! { <button key="remove" type="button" class="is-icon is-quiet" aria-label={label.to_owned()} title={label.to_owned()} data-testid={test} {onclick}>{ Icon::X.draw() }</button> }
     }
 
     /// A single-line text field.

@@ -2,6 +2,7 @@
 
 use replicarium_course::Submission;
 use replicarium_session::Session;
+use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use crate::act::Act;
@@ -33,7 +34,7 @@ impl EngineNotice {
         Some(html! {
             <div key="engine-notice" class="notice-bar" role="status" data-testid="engine-notice">
                 <span>{ text }</span>
-                <button class="is-icon is-quiet" aria-label="Dismiss the notice" data-testid="engine-notice-dismiss" {onclick}>{ "✕" }</button>
+                <button class="is-icon is-quiet" aria-label="Dismiss the notice" data-testid="engine-notice-dismiss" {onclick}>{ Icon::X.draw() }</button>
             </div>
         })
     }

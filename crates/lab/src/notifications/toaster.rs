@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use crate::act::Act;
@@ -47,7 +48,7 @@ impl Toaster {
             <div class={classes!("notice", "toast", toast.is_error.then_some("error"))} role={if toast.is_error { "alert" } else { "status" }} data-testid="toast">
                 <span>{ &toast.text }</span>
                 if let Some(button) = button { { button } }
-                <button class="is-icon is-quiet" aria-label="Dismiss" onclick={act.reform(|_| Act::DismissToast)}>{ "✕" }</button>
+                <button class="is-icon is-quiet" aria-label="Dismiss" onclick={act.reform(|_| Act::DismissToast)}>{ Icon::X.draw() }</button>
             </div>
         }
     }

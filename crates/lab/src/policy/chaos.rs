@@ -3,6 +3,7 @@
 use replicarium_engine::sim::{ClientId, Span, Time};
 use replicarium_engine::world::{Command, RandomFault, RandomFaultKind, WorldSettings};
 use replicarium_session::ChaosTally;
+use replicarium_stage::style::Icon;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -156,7 +157,7 @@ impl ChaosPanel {
         html! {
             <section key="panel" class="chaos-panel" aria-label="Chaos and workload" data-testid="chaos-panel" {onkeydown}>
                 <header key="header"><h2>{ "Chaos" }</h2>
-                    <button class="is-icon is-quiet" aria-label="Close" data-testid="chaos-close" onclick={close}>{ "✕" }</button></header>
+                    <button class="is-icon is-quiet" aria-label="Close" data-testid="chaos-close" onclick={close}>{ Icon::X.draw() }</button></header>
                 <p key="says" class="pane-note">{ "Random faults, generated from the seed. Set how many times per minute each kind hits each server. A fault lasts about a second." }</p>
                 <div key="rates" class="chaos-rates">
                     { for self.rates(ctx.props()).into_iter().map(|(kind, rate)| rate_field(link, kind, rate)) }

@@ -6,6 +6,7 @@ use replicarium_course::Allowed;
 use replicarium_engine::replication::counted;
 use replicarium_engine::world::WorldSettings;
 use replicarium_scenario::Scenario;
+use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use super::control::{self, Control, label_of};
@@ -116,7 +117,7 @@ impl Component for Drawer {
                     <button type="button" class="is-quiet" data-testid="policy-reset" onclick={link.callback(|_: MouseEvent| Message::Reset)}>
                         { "Reset" }</button>
                     <button type="button" class="is-icon is-quiet close" aria-label="Close" data-testid="policy-close"
-                        onclick={link.callback(|_: MouseEvent| Message::Close)}>{ "✕" }</button>
+                        onclick={link.callback(|_: MouseEvent| Message::Close)}>{ Icon::X.draw() }</button>
                 </header>
                 <div key="groups" class="groups">
                     if let Some(allowed) = &ctx.props().allowed {

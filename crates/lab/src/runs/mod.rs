@@ -21,19 +21,21 @@ use crate::time::timeline::{Timeline, Track};
 use crate::time::tree::BranchRow;
 
 pub(crate) const ROOT_BRANCH_NAME: &str = "original";
-const DEFAULT_SEED: u64 = 61;
 
-fn default_scenario() -> &'static Arc<Scenario> {
-    Scenario::by_slug("at-work").unwrap_or_else(|| &Scenario::all()[0])
+fn default_session() -> Session {
+    let scenario = Arc::new(Scenario::free_play());
+    Session::new(&scenario, scenario.seed)
 }
 
-/// Starts opening the default scenario.
+/// Starts opening the front page's cluster, at the moment when its first writes are done.
 pub(crate) fn default_run() -> Opening {
-    Opening::new(default_scenario(), DEFAULT_SEED)
+    let session = default_session();
+    let still = session.scenario().until;
+    Opening::further(session, still)
 }
 
 pub(crate) fn default_branches() -> Branches {
-    Branches::new(Session::new(default_scenario(), DEFAULT_SEED), ROOT_BRANCH_NAME)
+    Branches::new(default_session(), ROOT_BRANCH_NAME)
 }
 
 pub(crate) struct Runs {

@@ -233,7 +233,7 @@ impl Component for Front {
                     <h1 tabindex="-1">{ self.title().to_owned() }</h1>
                     if self.examples.is_none() {
                         if let Some(scenario) = self.example() {
-                            <button type="button" class="about" data-testid="about" onclick={open(Sheet::About(Arc::clone(scenario)))}>{ "About" }</button>
+                            <button type="button" class="about is-quiet" data-testid="about" onclick={open(Sheet::About(Arc::clone(scenario)))}>{ "About" }</button>
                             { EXAMPLES.get().map(|examples| (examples.links)(&scenario.slug)) }
                         }
                         if self.is_demo() {
@@ -243,7 +243,7 @@ impl Component for Front {
                             </div>
                         }
                         if self.example().is_none() && !address::is_route(&self.fragment) {
-                            <button type="button" class="add-caption" data-testid="caption-open" onclick={share(Page::Caption)}>{ Page::Caption.title() }</button>
+                            <button type="button" class="add-caption is-quiet" data-testid="caption-open" onclick={share(Page::Caption)}>{ Page::Caption.title() }</button>
                         }
                         <button type="button" class="share" data-testid="share" onclick={share(Page::Share)}>{ Icon::Share.draw() }{ "Share" }</button>
                     }

@@ -144,9 +144,9 @@ pub(super) fn Save(Props { run, notify }: &Props) -> Html {
     let is_shown = *is_open;
     html! {
         <div class="save" {onkeydown} {onfocusout}>
-            <button type="button" data-testid="save" aria-expanded={is_shown.to_string()} ref={toggle}
+            <button type="button" class="is-quiet" data-testid="save" aria-expanded={is_shown.to_string()} ref={toggle}
                 onclick={move |_| is_open.set(!is_shown)}>{ "Save" }</button>
-            <div class="save-menu" hidden={!is_shown} {onmousedown}>{ buttons(&saver(run, done)) }</div>
+            <div class="menu save-menu" hidden={!is_shown} {onmousedown}>{ buttons(&saver(run, done)) }</div>
         </div>
     }
 }
