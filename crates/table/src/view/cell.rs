@@ -194,7 +194,7 @@ fn backup_remark(row: &FileRow, can_restore: bool) -> Option<Html> {
 fn flaw_label(flaw: Flaw) -> &'static str {
     match flaw {
         Flaw::Corrupt => "corrupt",
-        Flaw::FailedChecksum => "✗ checksum failed",
+        Flaw::FailedChecksum => "✗ bad checksum",
         Flaw::Stale => "stale",
         Flaw::NotApplied => "not applied",
         Flaw::Behind => "behind",
