@@ -68,7 +68,7 @@
   const areas = document.querySelector('dialog[open]')
     ? 'dialog[open]'
     : '.bar, .story, .view-bar, .tools, .chaos-bar, .side .tabs, .pane, .drawer, .chaos-panel, .popover, .spacetime-foot, footer .transport, footer .log-box, .nudge, ' +
-      '.lesson-bar, .path, .challenges, .course-foot, .same-bar, .world > header, .situation, .outcomes, .mark-legend';
+      '.lesson-bar, .path, .course-foot, .same-bar, .world > header, .situation, .outcomes, .mark-legend';
   for (const area of document.querySelectorAll(areas)) {
     const areaBox = area.getBoundingClientRect();
     if (!seen(areaBox)) continue;

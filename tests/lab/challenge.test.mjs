@@ -98,7 +98,7 @@ test("a criterion whose points are withheld has no tick, and the map names the l
   await lab.expectText("grade", "– No design with fewer servers");
   assert.doesNotMatch(await lab.text("grade"), /✓/);
   await lab.click("course-map");
-  await lab.expectText("challenge-keep-the-website-up", "Needs lesson 17: Sharing the load");
+  assert.match(await lab.text("after-redundancy-for-speed"), /^Challenges after lesson 17\s+Build Keep the website up/);
 }));
 
 test("an attempt moves to the lab and comes back with its result", () => withLab(DESKTOP, exercise("two-disks-too-many"), async (lab) => {
@@ -120,4 +120,44 @@ test("an answered challenge survives a reload", () => onEach([DESKTOP, PHONE], e
   await lab.expect("grade", "data-passed", "false");
   assert.match(await lab.text("correct-wait"), /^✓ Correct answer: /);
   await lab.click("variant", "answer-first");
+}));
+
+/** The matching elements that are not wholly inside the window, or that something covers or cuts off. */
+function outOfSight(selector) {
+  const isSeen = (part) => {
+    const { left, top, bottom } = part.getBoundingClientRect();
+    return [top + 2, bottom - 2].every((y) => part.contains(document.elementFromPoint(left + 12, y)));
+  };
+  const parts = [...document.querySelectorAll(selector)];
+  return parts.length === 0 ? [`nothing matches ${selector}`] : parts.filter((part) => !isSeen(part)).map((part) => part.textContent);
+}
+
+test("a laptop shows the task, the settings and the result together, and the rules on request", () => withLab(LAPTOP, exercise("keep-the-website-up"), async (lab) => {
+  assert.doesNotMatch(await lab.text("task"), /at most one instance/);
+  await lab.page.locator(".lesson-stage .visitors-window").waitFor();
+  await lab.click("hand-in");
+  await lab.locate("[data-testid=grade] h2:focus");
+  assert.deepEqual(await lab.measure(outOfSight, ".task, .challenge-settings .control, .grade h2, .grade li:first-child, [data-testid=hand-in]"), []);
+  await lab.click("task-details");
+  await lab.expectText("task", "at most one instance");
+}));
+
+test("a phone shows the explanation of a right answer", () => withLab({ ...PHONE, height: 664 }, exercise("how-long-it-waits"), async (lab) => {
+  await lab.click("answer-first", "lock-wait");
+  await lab.find("grade");
+  await lab.locate(".judged.right:focus");
+  assert.deepEqual(await lab.measure(outOfSight, ".judged"), []);
+}));
+
+test("a violated invariant is reported when it happens, and covers nothing", () => withLab(LAPTOP, exercise("which-rule-is-missing"), async (lab) => {
+  await lab.page.emulateMedia({ reducedMotion: "reduce" });
+  await lab.find("step-next");
+  const notice = () => document.querySelector("[data-testid=violation-notice]").textContent;
+  assert.equal(await lab.measure(notice), "");
+  const stepToViolation = () => {
+    document.querySelector("[data-testid=step-next]").click();
+    return document.querySelector("[data-testid=violation-notice]").textContent.startsWith("An invariant was violated: ");
+  };
+  await lab.until(stepToViolation, "the violation is reported");
+  assert.equal(await lab.count("[data-testid=toast]"), 0);
 }));

@@ -121,6 +121,26 @@ test("on a phone the picture keeps its height, and a verdict moves no button", (
   await lab.expect("move-four-two", "aria-pressed", "false");
   assert.match(await lab.text("task-status"), /^Solved\..* Next lesson: How many nines/);
   assert.deepEqual(await buttons(), before);
+
+  await lab.page.reload();
+  await lab.expect("moves", "data-solved", "true");
+  assert.equal(await lab.count("[data-testid=goals] li:not([data-state=met])"), 0);
+  await lab.click("task-reset");
+  await lab.expect("moves", "data-solved", "false");
+  await lab.page.reload();
+  await lab.expect("moves", "data-solved", "false");
+}));
+
+test("the map folds the chapters further ahead, and draws a chapter's pictures once it is open", () => withLab(LAPTOP, COURSE_MAP, async (lab) => {
+  const pictures = (count) => document.querySelectorAll(".miniature svg").length === count;
+  await lab.until(pictures, "the first two chapters have their pictures", 9);
+  assert.equal(await lab.attribute("lesson-one-copy", "aria-current"), "step");
+  assert.deepEqual([await lab.count("details.part"), await lab.count("details.part[open]"), await lab.count(".part a")], [7, 2, 65]);
+  await lab.assertAccessible();
+  await lab.clickAt("details:has([data-testid=lesson-raft-commit]) summary");
+  await lab.until(pictures, "the opened chapter has its pictures", 11);
+  await lab.click("challenge-longest-log-wins");
+  await lab.find("exercise");
 }));
 
 test("a lesson is taken by keyboard and only the first try counts as right", () => withLab(PHONE, exercise("waiting-for-some"), async (lab) => {

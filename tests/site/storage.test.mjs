@@ -168,7 +168,7 @@ test("once there is progress, the course asks for persistent storage and suggest
   await page.getByTestId("toast").getByText("This course can't be opened").waitFor();
   assert.equal(await page.evaluate(() => window.persistenceRequests), 0);
   await choose("progress-import", "progress.toml.txt", 'progress = 1\n[exercise.one-copy]\nseed = 1\nstep = "why"\ndone = true\n');
-  await says(page.getByTestId("storage-note"), /Export a copy/);
+  await says(page.getByTestId("storage-note"), /Save a backup/);
   assert.equal(await page.evaluate(() => window.persistenceRequests), 1);
   await page.context().close();
 });

@@ -35,6 +35,15 @@ impl ViolationView {
         }
     }
 
+    /// The first violation up to the session's present moment.
+    pub(crate) fn first(session: &Session) -> Option<Self> {
+        session.violations().first().map(|violation| Self::of(session, violation))
+    }
+
+    pub(crate) fn notice(&self) -> String {
+        format!("An invariant was violated: {}", self.sentence)
+    }
+
     /// The session's violations so far, or `None` if they match `known`.
     pub(crate) fn updated(session: &Session, known: &[Self]) -> Option<Vec<Self>> {
         let violations = session.violations();

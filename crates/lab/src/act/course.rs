@@ -97,6 +97,8 @@ pub(crate) enum ExerciseAct {
     Back(Step),
     /// Shows the next hint.
     Hint,
+    /// The moves so far in a lesson's task, by their short names.
+    TaskMoves(Vec<String>),
     /// Grades the attempt.
     Submit,
     /// Restarts the exercise with the same seed.

@@ -8,8 +8,8 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::act::course::ExerciseAct;
 use crate::course::opened::Opened;
-use crate::course::{CourseAct, allowance, assignment};
-use crate::markdown::{markdown, plain};
+use crate::course::{CourseAct, allowance, assignment, task};
+use crate::markdown::plain;
 use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -27,7 +27,7 @@ pub(crate) fn Card(Props { opened, act }: &Props) -> Html {
             <h1 key="title" tabindex="-1">{ &exercise.title }</h1>
             <p key="goal" class="goal">{ &exercise.goal }</p>
             <div key="submitted">{ for opened.submitted.iter().map(|submission| submitted(submission, act)) }</div>
-            <div key="text">{ markdown(&exercise.text) }</div>
+            { task::draw(&exercise.text) }
             <div key="step" class="step-body" role="group" tabindex="-1" aria-label={opened.step.title()} data-testid="step-body">
                 if opened.submitted.is_some() || opened.is_answered() && !exercise.questions.is_empty() {
                     { back("See the result") }

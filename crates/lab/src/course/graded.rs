@@ -75,7 +75,7 @@ pub(crate) fn draw(
                 { for next_exercise.map(|entry| next(entry, "next")) }
             }
             if opened.submitted.is_none() {
-            <div key="ways" class="ways">
+            <div key="ways" class="button-row">
                 { hand_in::one_exercise(name, act) }
                 if opened.open_streak().is_none() && can_vary {
                     <button key="variant" data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>

@@ -38,43 +38,43 @@ pub(crate) fn one_exercise(name: Option<&str>, act: &Callback<Act>) -> Html {
     }
     html! {
         <details key="hand-in" class="save-answers">
-            <summary data-testid="save-answers">{ "Save my answers" }</summary>
-            <div class="ways">{ controls }</div>
+            <summary data-testid="save-answers">{ "Save or hand in" }</summary>
+            <div class="button-row">{ controls }</div>
         </details>
     }
 }
 
-/// The map's section. It promises only what the file holds.
+/// The controls in the map's footer. They promise only what the file holds.
 pub(super) fn whole_course(course: &Course, progress: &Progress, learner: &Learner, act: &Callback<Act>) -> Html {
-    let is_answered = |entry: &&Entry| progress.standing(learner, &entry.id).answers().next().is_some();
-    let (answered, open): (Vec<&Entry>, Vec<&Entry>) = course.entries.iter().partition(is_answered);
-    let assignment = under_assignment(progress, learner, &open, act);
-    if answered.is_empty() {
-        return assignment;
+    let open = unanswered(course, progress, learner);
+    let all = course.entries.len();
+    if open.len() == all {
+        return Html::default();
     }
     let hand_in = |delivery| act.reform(move |_: MouseEvent| Act::Course(CourseAct::HandInAll(delivery)));
-    let title = if has_teacher() { "Hand in" } else { "Your answers" };
     html! {
-        <section class="hand-in" aria-label={title}>
-            <h2>{ title }</h2>
+        <section class="hand-in" aria-label="Save or hand in">
             <p data-testid="hand-in-contents">
-                { format!("One file with your answers to {} of {} exercises.", answered.len(), course.entries.len()) }
+                { format!("One file with your answers to {} of {all} exercises.", all - open.len()) }
                 if (1..=TITLES_LIMIT).contains(&open.len()) { { format!(" Not answered yet: {}.", titles(&open)) } }
             </p>
-            { assignment }
-            <div class="ways">
+            <div class="button-row">
                 <NameField key="name" name={progress.name(learner).map(str::to_owned)} act={act.clone()} />
                 <button key="all" class={open.is_empty().then_some("next")} data-testid="hand-in-all" onclick={hand_in(Delivery::Download)}>{ "Save all answers" }</button>
-                <button key="text" data-testid="hand-in-text" onclick={hand_in(Delivery::Text)}>{ "Copy as text" }</button>
+                <button key="text" class="is-quiet" data-testid="hand-in-text" onclick={hand_in(Delivery::Text)}>{ "Copy as text" }</button>
             </div>
         </section>
     }
 }
 
+fn unanswered<'a>(course: &'a Course, progress: &Progress, learner: &Learner) -> Vec<&'a Entry> {
+    course.entries.iter().filter(|entry| progress.standing(learner, &entry.id).answers().next().is_none()).collect()
+}
+
 /// The student's ID, and a warning about the answers that `grade --assignment-key` would refuse.
-fn under_assignment(progress: &Progress, learner: &Learner, open: &[&Entry], act: &Callback<Act>) -> Html {
+pub(super) fn under_assignment(course: &Course, progress: &Progress, learner: &Learner, act: &Callback<Act>) -> Html {
     let Some(notice) = assignment::notice(learner, act) else { return Html::default() };
-    let mut foreign = open.to_vec();
+    let mut foreign = unanswered(course, progress, learner);
     foreign.retain(|entry| progress.standing(learner, &entry.id).is_answered_elsewhere());
     html! {
         <>
@@ -106,7 +106,7 @@ fn NameField(NameProps { name, act }: &NameProps) -> Html {
         Act::Course(CourseAct::Exercise(ExerciseAct::Name(event.target_unchecked_into::<HtmlInputElement>().value())))
     });
     html! {
-        <label class="own-name">{ "Your name (optional)" }
-            <input type="text" maxlength="80" autocomplete="name" value={name.clone().unwrap_or_default()} data-testid="submission-name" {onchange} /></label>
+        <label class="field own-name"><span>{ "Your name (optional)" }</span>
+            <input type="text" maxlength="80" autocomplete="name" placeholder="Your name" value={name.clone().unwrap_or_default()} data-testid="submission-name" {onchange} /></label>
     }
 }

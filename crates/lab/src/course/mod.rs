@@ -17,6 +17,7 @@ mod locked;
 pub(crate) mod locks;
 pub(crate) mod mode;
 pub(crate) mod opened;
+mod path;
 mod platform;
 pub(crate) mod progress_store;
 mod rounding;
@@ -25,6 +26,8 @@ pub(crate) mod slider;
 pub(crate) mod source;
 mod status;
 pub(crate) mod steps;
+mod task;
+mod task_moves;
 pub(crate) mod workshop;
 
 use replicarium_course::{Details, Entry, Kind};

@@ -13,8 +13,8 @@ use replicarium_scenario::{TimedCommand, shown_span};
 use replicarium_session::Session;
 
 pub(crate) use crate::act::course::Step;
-use crate::course::assignment;
 use crate::course::counting::Counting;
+use crate::course::{assignment, task_moves};
 use crate::labels::Shared;
 
 /// An event may occur slightly after the round time that a text gives, because messages on a link are a microsecond
@@ -69,6 +69,8 @@ pub(crate) struct Opened {
     /// The verdicts on the locked-in answers that have been checked so far.
     pub(crate) verdicts: BTreeMap<String, AnswerVerdict>,
     pub(crate) hints: usize,
+    /// The moves so far in a lesson's task. The lesson's view makes them, and reads them only to resume.
+    pub(crate) task_moves: Vec<String>,
     /// The grading progress as (done, total), while grading runs.
     pub(crate) graded: Option<(usize, usize)>,
     pub(crate) grade: Option<Shared<Grade>>,
@@ -100,6 +102,7 @@ impl PartialEq for Opened {
             && self.counting == other.counting
             && self.picked == other.picked
             && self.answers == other.answers
+            && self.task_moves == other.task_moves
             && self.verdicts == other.verdicts
             && self.grade == other.grade
             && self.submitted == other.submitted
@@ -117,6 +120,7 @@ impl Opened {
             answers: BTreeMap::new(),
             verdicts: BTreeMap::new(),
             hints: 0,
+            task_moves: Vec::new(),
             graded: None,
             grade: None,
             counterexamples: Shared::new(BTreeMap::new()),
@@ -162,6 +166,7 @@ impl Opened {
             return;
         }
         self.hints = draft.hints;
+        self.task_moves = task_moves::read(&draft.attempt);
         self.picked.clone_from(&draft.picked);
         for (question, answer) in &draft.answers {
             self.picked.insert(question.clone(), answer.clone());
@@ -199,7 +204,11 @@ impl Opened {
         if self.submitted.is_some() {
             return None;
         }
-        let attempt = if self.exercise.kind.is_of_questions() { None } else { self.submission(session).text() };
+        let attempt = if self.exercise.kind.is_of_questions() {
+            task_moves::attempt(&self.exercise, &self.task_moves)
+        } else {
+            self.submission(session).text()
+        };
         let mut draft = Draft::default();
         draft.seed = self.exercise.seed;
         draft.revision = Some(self.exercise.revision);

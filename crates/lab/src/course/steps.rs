@@ -34,15 +34,7 @@ pub(crate) fn draw(
     let emit = |make: fn() -> CourseAct| act.reform(move |_: MouseEvent| Act::Course(make()));
     let exercise = &opened.exercise;
     let in_sequence = course.and_then(|course| position_label(course, &exercise.id));
-    let back = |label: &'static str| {
-        if is_draft {
-            "Back to the editor"
-        } else if course.is_some_and(is_mixed) {
-            "All exercises"
-        } else {
-            label
-        }
-    };
+    let back = if is_draft { "Back to the editor" } else { "Course map" };
     let place = match exercise.kind {
         Kind::Lesson => {
             let number = course.and_then(|course| {
@@ -53,12 +45,12 @@ pub(crate) fn draw(
                 <section key="lesson" class="lesson-head" aria-label="Toolbar" data-testid="steps">
                     <span>{ in_sequence.or(number).unwrap_or_else(|| "Lesson".to_owned()) }</span>
                     if opened.step != Step::Predict {
-                        <button data-testid="again" onclick={emit(|| CourseAct::Exercise(ExerciseAct::Again))}>{ "Retake" }<span>{ " the lesson" }</span></button>
+                        <button class="is-quiet" data-testid="again" onclick={emit(|| CourseAct::Exercise(ExerciseAct::Again))}>{ "Retake" }<span>{ " the lesson" }</span></button>
                     }
                     if opened.step >= Step::Why && exercise.another(0).is_some() {
-                        <button data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>
+                        <button class="is-quiet" data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>
                     }
-                    <button data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("All lessons") }</button>
+                    <button class="is-quiet" data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back }</button>
                 </section>
             };
         }
@@ -71,8 +63,8 @@ pub(crate) fn draw(
         return html! {
             <section key="simple" class="lesson-head" aria-label="Toolbar" data-testid="steps">
                 <span>{ format!("{} · {place}", in_sequence.as_deref().unwrap_or("Challenge")) }</span>
-                <button data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("All challenges") }</button>
-                <button class="outlined" data-testid="open-lab" onclick={emit(|| CourseAct::InLab(true))}>{ "Open the lab" }</button>
+                <button class="is-quiet" data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back }</button>
+                <button data-testid="open-lab" onclick={emit(|| CourseAct::InLab(true))}>{ "Open the lab" }</button>
             </section>
         };
     }
@@ -84,7 +76,7 @@ pub(crate) fn draw(
             if exercise.kind.is_of_questions() {
                 <Locked key="locked" />
             }
-            <button key="map" data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("Overview") }</button>
+            <button key="map" data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back }</button>
             <button key="simple" data-testid="close-lab" onclick={emit(|| CourseAct::InLab(false))}>{ "Simple view" }</button>
             <button key="leave" data-testid="course-leave" onclick={emit(|| CourseAct::Leave)}>{ "Leave" }</button>
         </nav>

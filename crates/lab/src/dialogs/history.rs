@@ -187,7 +187,7 @@ impl Component for HistoryDialog {
                     <key="result">{ body }</>
                     <key="options">{ for file_of(ctx).map(|file| self.options_form(ctx, file)) }</>
                     <key="notes">{ for self.notes.iter().map(|note| html! { <p class="quiet-note">{ note }</p> }) }</>
-                    <div key="ways" class="ways">
+                    <div key="ways" class="button-row">
                         if self.shown().is_some() {
                             <button data-testid="history-save" onclick={ctx.link().callback(|_| Message::SaveHistory)}>{ "Save as JSON lines" }</button>
                             <button data-testid="history-svg" onclick={ctx.link().callback(|_| Message::SavePicture)}>{ "Save as SVG" }</button>

@@ -66,7 +66,7 @@ fn offered(form: &Form<'_>) -> Html {
             } else {
                 <ul key="rows">{ for rows }</ul>
             }
-            <div key="ways" class="ways">
+            <div key="ways" class="button-row">
                 { form.button("Something else…", "criterion-add", "", || change(|manuscript| add(manuscript, "", ("expect", Field::List(Vec::new()))))) }
                 { form.button("All guarantees hold", "criterion-invariants", "", || change(|manuscript| {
                     add(manuscript, "The cluster breaks none of its guarantees", ("invariants", Field::Plain("true".to_owned())));

@@ -80,7 +80,7 @@ fn current_run(form: &Form<'_>) -> Html {
             } else if commands.is_empty() && form.editor.draft.kind() == Kind::Break {
                 <p key="nothing">{ "This run has no actions of yours, so it gives no solution. Go to the lab and cause the failure yourself, for example with a server’s Kill button. A variation’s actions belong to the scenario." }</p>
             }
-            <div key="ways" class="ways">
+            <div key="ways" class="button-row">
                 if is_taken {
                     <span key="taken" class="taken">{ "✓ Imported" }</span>
                 } else {

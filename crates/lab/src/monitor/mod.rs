@@ -184,13 +184,14 @@ impl Monitor {
         self.snapshot.live.operations.iter().filter(has_just_ended).map(describe).collect()
     }
 
-    /// Records the invariant violations so far, and reports the new ones.
-    pub(crate) fn check_violations(&mut self, session: &Session, out: &mut Effects) {
+    /// Records the invariant violations so far, and reports the new ones if this run `is_shown`.
+    pub(crate) fn check_violations(&mut self, session: &Session, is_shown: bool, out: &mut Effects) {
         let Some(violations) = ViolationView::updated(session, &self.violations) else { return };
-        for violation in violations.iter().skip(self.violations.len()) {
-            let sentence = format!("An invariant was violated: {}", violation.sentence);
-            out.error(&sentence);
-            out.announce(sentence);
+        if is_shown {
+            for notice in violations.iter().skip(self.violations.len()).map(ViolationView::notice) {
+                out.error(&notice);
+                out.announce(notice);
+            }
         }
         self.violations = Shared::new(violations);
     }

@@ -11,8 +11,7 @@ use super::moves::{Choice, Counter, Moves, Verb};
 use super::{Challenge, Message, Props, TargetMenu, placement, takeaway};
 use crate::act::course::ExerciseAct;
 use crate::course::card::{self, button};
-use crate::course::{CourseAct, ask, graded};
-use crate::markdown::markdown;
+use crate::course::{CourseAct, ask, graded, hand_in, task};
 use crate::policy::control::Control;
 use crate::policy::rows::{Setting, ZONES};
 use crate::{labels, names};
@@ -31,19 +30,40 @@ impl Panel<'_> {
     pub(super) fn draw(&self) -> Html {
         let Props { opened, act, .. } = self.props;
         let exercise = &opened.exercise;
+        let is_quiz = !exercise.questions.is_empty();
+        let is_ungraded = opened.grade.is_none() && opened.graded.is_none();
         names::shown(html! {
             <section class="lesson-panel" aria-label="Challenge">
                 <h1 tabindex="-1">{ &exercise.title }</h1>
                 <div class="lesson-body" role="group" tabindex="-1" aria-label="Task" data-testid="step-body">
-                    <div key="submitted">{ for opened.submitted.iter().map(|submission| card::submitted(submission, act)) }</div>
-                    <div key="text">{ markdown(&exercise.text) }</div>
-                    <div key="work" class="challenge-work">{ if exercise.questions.is_empty() { self.work() } else { self.questions() } }</div>
-                    <div key="grade">{ self.grade() }</div>
-                    <div key="hints">{ card::hints(opened, act) }</div>
+                    <div key="task" class="challenge-column">
+                        <div key="submitted">{ for opened.submitted.iter().map(|submission| card::submitted(submission, act)) }</div>
+                        { task::draw(&exercise.text) }
+                        <div key="work" class="challenge-work">if !is_quiz { { self.work() } }</div>
+                    </div>
+                    <div key="result" class="challenge-column challenge-result">
+                        <div key="asked" class="challenge-work">
+                            if is_quiz { { self.questions() } } else if is_ungraded { <div class="goals"><h2>{ "Goals" }</h2>{ card::criteria(opened) }</div> }
+                        </div>
+                        <div key="grade">{ self.grade() }</div>
+                        <div key="earlier" class="button-row">if is_ungraded { { self.earlier_submission() } }</div>
+                        <div key="hints">{ card::hints(opened, act) }</div>
+                    </div>
                     { self.footer() }
                 </div>
             </section>
         })
+    }
+
+    /// A mark from an earlier try or revision can be handed in without another try.
+    fn earlier_submission(&self) -> Html {
+        let Props { opened, name, act, .. } = self.props;
+        let standing = &opened.standing;
+        let has_mark = standing.is_done() || standing.score().is_some_and(|score| !score.is_zero());
+        if opened.submitted.is_some() || !has_mark || standing.answers().next().is_none() {
+            return Html::default();
+        }
+        hand_in::one_exercise(name.as_deref(), act)
     }
 
     fn own_button(&self, label: &str, test: &str, class: &'static str, message: Message) -> Html {
@@ -79,7 +99,6 @@ impl Panel<'_> {
                 if !elsewhere.is_empty() {
                     <p key="elsewhere" class="quiet-note">{ format!("Open the lab to use these too: {}.", elsewhere.join(", ")) }</p>
                 }
-                if opened.grade.is_none() && opened.graded.is_none() { { card::criteria(opened) } }
             </>
         }
     }

@@ -14,6 +14,7 @@ use crate::course::opened::Opened;
 use crate::course::rounding::rounded;
 use crate::course::slider;
 use crate::markdown::plain;
+use crate::violations::ViolationView;
 
 impl Challenge {
     pub(super) fn view_stage(&self, Props { opened, history, .. }: &Props, send: &Callback<Message>) -> Html {
@@ -31,6 +32,7 @@ impl Challenge {
                 <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(opened) }</div>
                 <div class="visually-hidden" aria-live="polite" data-testid="pause">{ self.pause(opened) }</div>
                 { self.stage.draw(&shown.run, &button, None, None) }
+                <div class="challenge-violation" role="status" data-testid="violation-notice">{ for ViolationView::first(shown.run.session()).map(|violation| plain(&violation.notice())) }</div>
                 <div class="challenge-time">
                     { match &self.review {
                         Some(review) => steps(review, send),

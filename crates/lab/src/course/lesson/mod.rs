@@ -197,7 +197,7 @@ impl Lesson {
             Step::Happened | Step::Why => playback.review(&opened.exercise, playback.end()),
             Step::Challenge => {
                 playback.review(&opened.exercise, playback.end());
-                playback.start_task();
+                playback.resume_task(&opened.task_moves);
             }
             Step::Predict | Step::Work => {}
         }
@@ -206,6 +206,9 @@ impl Lesson {
     fn handle(&mut self, Props { opened, act, .. }: &Props, message: Message) {
         let playback = &mut self.playback;
         let exercise = &*opened.exercise;
+        let save_moves = |playback: &Playback| {
+            act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::TaskMoves(playback.moves.clone()))));
+        };
         match message {
             Message::Frame(at_ms) => playback.run.approach(self.ticker.frame(at_ms)),
             Message::Resized => self.stage.measure(),
@@ -233,10 +236,14 @@ impl Lesson {
                 });
                 playback.show_evidence(exercise, given, at + JUST_AFTER);
             }
-            Message::Move(index) => playback.act(index),
+            Message::Move(index) => {
+                playback.act(index);
+                save_moves(playback);
+            }
             Message::ResumeMove => playback.resume_move(),
             Message::RestartTask => {
                 playback.start_task();
+                save_moves(playback);
                 dom::focus_later(".lesson-moves button".to_owned());
             }
             Message::Hint => {

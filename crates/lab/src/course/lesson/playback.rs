@@ -19,6 +19,8 @@ pub(super) struct Playback {
     pub(super) is_hypothetical: bool,
     /// The task so far, and the action that was chosen last.
     played: Option<(Played, Option<usize>)>,
+    /// The short names of the moves that led there.
+    pub(super) moves: Vec<String>,
     /// Where the last move waits for the student, until they have gone on.
     move_pause: Option<Pause>,
     /// Why the last action of the task wasn't possible.
@@ -67,7 +69,16 @@ impl Playback {
         let mut end = session.clone();
         end.advance(end.start() + plan.pauses.last().map(|pause| pause.at).unwrap_or_default());
         let run = run_of(&plan, session).with_plan(None, &end);
-        Self { plan, run, pause: 0, is_hypothetical: false, played: None, move_pause: None, refusal: None }
+        Self {
+            plan,
+            run,
+            pause: 0,
+            is_hypothetical: false,
+            played: None,
+            moves: Vec::new(),
+            move_pause: None,
+            refusal: None,
+        }
     }
 
     /// The time of the last pause.
@@ -136,8 +147,21 @@ impl Playback {
         let played = practice.start();
         self.run = run_of(&self.plan, played.session.clone());
         self.played = Some((played, None));
+        self.moves.clear();
         self.move_pause = None;
         self.refusal = None;
+    }
+
+    /// Starts the task, and goes to the end of these earlier moves.
+    pub(super) fn resume_task(&mut self, moves: &[String]) {
+        self.start_task();
+        for id in moves {
+            let mut actions = self.plan.practice.iter().flat_map(|practice| &practice.actions);
+            let Some(index) = actions.position(|action| action.id == *id) else { break };
+            self.act(index);
+        }
+        self.resume_move();
+        self.run.arrive();
     }
 
     /// Makes a move of the task. A move that is still being shown counts as complete.
@@ -155,6 +179,11 @@ impl Playback {
                 let pause = action.pause.as_ref().map(|pause| played.began + pause.stops_at());
                 self.run.play_to(pause.unwrap_or(played.session.now()));
                 self.played = Some((played, Some(index)));
+                // A design starts the run again.
+                if action.design.is_some() {
+                    self.moves.clear();
+                }
+                self.moves.push(action.id.clone());
                 self.move_pause.clone_from(&action.pause);
                 if !self.plan.details.hides_roles {
                     self.run.narrate_briefly();
@@ -245,6 +274,7 @@ mod tests {
     use replicarium_engine::sim::Time;
 
     use super::*;
+    use crate::course::task_moves;
 
     const FRAME_MS: f64 = 20.0;
 
@@ -292,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn every_task_is_solved_by_its_solution_and_the_stage_shows_the_same_run() {
+    fn every_task_is_solved_by_its_solution_and_the_stage_shows_the_same_run_also_after_a_reload() {
         for lesson in lessons() {
             let mut playback = Playback::new(&lesson);
             let practice = playback.plan.practice.clone().unwrap_or_else(|| panic!("{} has no task", lesson.id));
@@ -306,6 +336,10 @@ mod tests {
                 assert!(before_pause + watch(&mut playback) < 60.0, "{}: {} takes too long", lesson.id, action.id);
             }
             assert_eq!(playback.outcome(), Some(Outcome::Solved(practice.success.clone())), "{}", lesson.id);
+            let mut reloaded = Playback::new(&lesson);
+            reloaded.resume_task(&task_moves::read(&task_moves::attempt(&lesson, &playback.moves).unwrap()));
+            assert_eq!((reloaded.goals(), reloaded.outcome()), (playback.goals(), playback.outcome()), "{}", lesson.id);
+            assert_eq!(reloaded.run.clock(), playback.run.clock(), "{}", lesson.id);
             assert_eq!(playback.run.session().trace_hash(), playback.played.unwrap().0.session.trace_hash());
         }
     }

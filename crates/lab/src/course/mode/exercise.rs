@@ -44,6 +44,7 @@ impl CourseState {
                 out.focus("[data-testid='step-body']");
             }
             (ExerciseAct::Hint, Some(opened)) => opened.hints += 1,
+            (ExerciseAct::TaskMoves(moves), Some(opened)) => opened.task_moves = moves,
             (ExerciseAct::Submit, Some(_)) => submit(unapplied, out),
             (ExerciseAct::Again, Some(opened)) => {
                 let exercise = (*opened.exercise).clone();

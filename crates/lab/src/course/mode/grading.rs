@@ -180,12 +180,13 @@ impl CourseState {
         }
         // A lesson explains its answers one by one instead.
         if !is_lesson && !is_regrade {
-            // The explanation of a wrong answer is above the grade.
+            // A quiz explains its answers above the grade.
+            let is_quiz = self.opened.as_ref().is_some_and(|opened| !opened.verdicts.is_empty());
             let is_wrong = self.opened.as_ref().is_some_and(|opened| opened.verdicts.values().any(|one| !one.is_right));
-            if is_wrong {
+            if is_quiz {
                 out.announce(&message);
             }
-            let target = if is_wrong { ".judged.wrong" } else { "[data-testid='grade'] h2" };
+            let target = if is_wrong { ".judged.wrong" } else { ".judged, [data-testid='grade'] h2" };
             out.dom(move || dom::focus_and_scroll_later(target));
         } else if is_lesson && is_practice {
             out.info("This try is practice. Only your first answer counts for your mark.");

@@ -51,6 +51,13 @@ impl CourseMode {
         self.state.as_ref()?.opened.as_ref()
     }
 
+    /// Whether an exercise is open outside the lab, where it shows a run of its own.
+    pub(crate) fn has_simple_view(&self) -> bool {
+        self.state.as_ref().is_some_and(|course| {
+            course.opened.as_ref().is_some_and(|opened| !course.is_in_lab || !opened.exercise.is_challenge())
+        })
+    }
+
     pub(crate) fn locks(&self) -> Locks {
         Locks::new(self.opened())
     }
@@ -110,7 +117,7 @@ impl CourseMode {
             (CourseAct::StorageChanged, Some(course)) => drop(course.follow_storage(out)),
             (CourseAct::Erase(false), Some(course)) => course.toggle_erasing(out),
             (CourseAct::Erase(true), Some(course)) => course.erase(out),
-            (CourseAct::Export, Some(course)) => course.export_progress(),
+            (CourseAct::Export, Some(course)) => course.export_progress(out),
             (CourseAct::Import(list), Some(_)) => {
                 import::read(list, |_, read| Act::Course(CourseAct::Imported(read)), out);
             }

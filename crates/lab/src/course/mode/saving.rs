@@ -32,8 +32,9 @@ impl CourseState {
         out.focus("[data-testid='progress-erase']");
     }
 
-    pub(super) fn export_progress(&self) {
+    pub(super) fn export_progress(&self, out: &mut Effects) {
         files::download("replicarium-progress.toml", &Content::new(file_text(&self.progress).as_bytes()));
+        out.info("Keep this backup for “Import”. To hand in your work, press “Save all answers” instead.");
     }
 
     pub(super) fn import_progress(&mut self, read: Result<Vec<u8>, String>, out: &mut Effects) {

@@ -7,6 +7,7 @@ use replicarium_session::Session;
 
 use crate::act::load_error::LoadError;
 use crate::course::opened::Opened;
+use crate::course::path;
 use crate::course::progress_store::ProgressStore;
 use crate::course::source::{Source, is_course_site};
 use crate::labels::Shared;
@@ -117,7 +118,9 @@ impl CourseState {
         }
         let is_open = |entry: &&Entry| !self.standing(&entry.id).is_done();
         let is_next = |entry: &&Entry| entry.kind != Kind::Lesson && entry.id != exercise.id && is_open(entry);
-        map.entries.iter().skip(position?).chain(&map.entries).find(is_next)
+        let path = path::entries(map, &self.outline);
+        let place = path.iter().position(|entry| entry.id == exercise.id)?;
+        path[place..].iter().chain(&path).copied().find(is_next)
     }
 
     /// Whether the student can open an exercise. A course's own site has only those on its map.

@@ -68,7 +68,7 @@ impl CourseMode {
         html! {
             <section class="lesson-head" aria-label="Toolbar">
                 <span>{ if shows_editor { "Exercise editor" } else { "Course" } }</span>
-                <button class="outlined" data-testid="course-leave" onclick={act.reform(|_| Act::Course(CourseAct::Leave))}>{ "Open the lab" }</button>
+                <button data-testid="course-leave" onclick={act.reform(|_| Act::Course(CourseAct::Leave))}>{ "Open the lab" }</button>
                 // The shortcut for opening a file clicks it.
                 <input id="scenario-file" class="hidden" type="file" tabindex="-1" aria-label="Choose a submission" data-testid="scenario-file"
                     onchange={files::on_chosen(act, |list| Act::Import(ImportAct::ScenarioChosen(list)))} />

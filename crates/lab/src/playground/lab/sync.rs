@@ -88,7 +88,7 @@ impl Lab {
         let is_playing = self.playback.is_playing();
         let hides_explanations = self.course.hides_explanations();
         self.sidebar.sync(session, self.monitor.snapshot(), !is_playing || self.monitor.has_refreshed_panes());
-        self.monitor.check_violations(session, out);
+        self.monitor.check_violations(session, !self.course.has_simple_view(), out);
         if self.diagram.sync(session, is_playing, hides_explanations, &self.container, out) {
             self.diagram.sync_moment(session, self.sidebar.tab(), self.monitor.snapshot().frame());
         }
