@@ -18,7 +18,7 @@ test("the lab opens with few controls, and Show details brings the instruments",
   assert.ok(controls.length <= 25, controls.join(", "));
   assert.doesNotMatch(await lab.textAt("body"), /\b(seed|epoch|event|stage|space-time|history|partition|command|policy|chaos)\b/i);
   assert.doesNotMatch(await lab.textAt("body"), /\b(scenario|acks?|behind|in memory|at risk|bytes)\b/i);
-  assert.equal((await lab.textAt("main")).match(/\?/g).length, 1, "it asks one question");
+  assert.equal((await lab.textAt("main")).match(/\bkill (S\d|a server)/gi).length, 1, "it makes one request");
   await lab.expectText("copy-S1-notes.txt", "Meet at 7");
   await lab.click("details-toggle");
   const more = await lab.measure(controlsAroundTable);

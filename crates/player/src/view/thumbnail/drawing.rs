@@ -6,7 +6,7 @@ use replicarium_engine::sim::NodeId;
 use replicarium_stage::geometry::px;
 use yew::prelude::*;
 
-use super::picture::{Border, Cargo, Cell, Column, Picture, Shape, State, Wire};
+use super::picture::{Badge, Border, Cargo, Cell, Column, Picture, Shape, State, Wire};
 
 const WIDTH: f64 = 240.0;
 const MARGIN: f64 = 10.0;
@@ -123,8 +123,8 @@ impl<'a> Layout<'a> {
                     "backup" => html! { <path class="mini-cross" d={format!("M{} {}h14m-14 4h14", px(centre - 7.0), TOP + 6.0)} /> },
                     _ => cross("mini-cross", centre, light.1 + 1.0),
                 } }
-                if column.is_primary && column.status == "up" {
-                    { rect(classes!("mini-badge"), (left + 14.0, TOP + 5.0), (self.width - 20.0, 6.0), 3.0) }
+                if let Some(badge) = column.badge {
+                    { rect(classes!(if badge == Badge::Primary { "mini-primary" } else { "mini-candidate" }), (left + 14.0, TOP + 5.0), (self.width - 20.0, 6.0), 3.0) }
                 }
                 { for cells.filter_map(|(row, cell)| Some(self.cell(cell.as_ref()?, left, row))) }
                 { for waiting }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, Time};
-use replicarium_engine::world::{MessageKind, MessageView};
+use replicarium_engine::world::{Duty, MessageKind, MessageView, ServerStatus, View};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_stage::hue::{HUES, hue_index};
@@ -47,10 +47,16 @@ pub(super) struct Column {
     pub(super) server: Option<ServerId>,
     /// A server's status word, or `backup`.
     pub(super) status: &'static str,
-    pub(super) is_primary: bool,
+    pub(super) badge: Option<Badge>,
     pub(super) border: Border,
     pub(super) queue: usize,
     pub(super) cells: Vec<Option<Cell>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Badge {
+    Primary,
+    Candidate,
 }
 
 /// What separates a column from the one before it.
@@ -134,7 +140,7 @@ impl Picture {
     fn of_run(run: &Run) -> Self {
         let scene = run.scene();
         let mut columns = servers(run);
-        columns.extend(backup(scene));
+        columns.extend(backup(run));
         let clients: Vec<NodeId> =
             scene.clients.iter().take(CLIENTS_LIMIT).map(|client| NodeId::Client(client.id)).collect();
         let is_drawn = |node: NodeId| match node {
@@ -155,13 +161,13 @@ fn servers(run: &Run) -> Vec<Column> {
     let first_side = cards.first().and_then(|card| side(card));
     let has_zones = !scene.zones.is_empty();
     cards.sort_by_key(|card| (side(card) != first_side, has_zones.then_some(card.zone)));
-    let rows = rows(scene);
+    let files = files(scene);
     let work = run.session().world().queued_work();
     let queued: Vec<ServerId> = work.into_iter().map(|work| work.server).collect();
     let column = |(index, card): (usize, &&Card)| Column {
         server: Some(card.id),
         status: card.status_word(),
-        is_primary: card.is_leader,
+        badge: badge(card, scene),
         border: match cards[..index].last() {
             Some(before) if side(before) != side(card) => Border::Partition,
             Some(before) if has_zones && before.zone != card.zone => Border::Zone,
@@ -170,36 +176,49 @@ fn servers(run: &Run) -> Vec<Column> {
         queue: queued.iter().filter(|server| **server == card.id).count().min(QUEUE_LIMIT),
         cells: match &scene.logs {
             Some(logs) => entries(logs, card.id),
-            None => rows.iter().map(|row| card.chips.iter().find(|chip| Row::of(chip) == *row).map(cell)).collect(),
+            None => cells(card, &files, run.view()),
         },
     };
     cards.iter().enumerate().map(column).collect()
 }
 
+fn backup_files(scene: &Scene) -> Option<Vec<FileId>> {
+    scene.panels.iter().find_map(|panel| match panel {
+        Panel::Backup(backup) => Some(backup.files.iter().map(|(file, _)| *file).collect()),
+        _ => None,
+    })
+}
+
+/// The scene has an instance only where there are files too, so instances come from the view.
+fn copies(card: &Card) -> impl Iterator<Item = &Chip> {
+    card.chips.iter().filter(|chip| chip.kind != "instance")
+}
+
+/// The files that have a row.
+fn files(scene: &Scene) -> Vec<FileId> {
+    let mut files: Vec<FileId> = scene.cards.iter().flat_map(copies).map(|chip| chip.file).collect();
+    files.extend(backup_files(scene).unwrap_or_default());
+    files.sort_unstable();
+    files.dedup();
+    files
+}
+
 /// As in the table, the services come before the files.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Row<'a> {
-    Service(&'a str),
-    File(FileId),
-}
-
-impl<'a> Row<'a> {
-    fn of(chip: &'a Chip) -> Self {
-        if chip.kind == "instance" { Self::Service(&chip.name) } else { Self::File(chip.file) }
-    }
-}
-
-fn rows(scene: &Scene) -> Vec<Row<'_>> {
-    let mut rows: Vec<Row> = scene.cards.iter().flat_map(|card| &card.chips).map(Row::of).collect();
-    rows.sort_unstable();
-    rows.dedup();
-    rows.truncate(ROWS_LIMIT);
-    rows
+fn cells(card: &Card, files: &[FileId], view: &View) -> Vec<Option<Cell>> {
+    let instances = view.services.iter().map(|service| {
+        let state = match service.instances.iter().find(|instance| instance.server == card.id)?.duty {
+            Duty::Serves => State::Fresh,
+            Duty::Down => State::Gone,
+            _ => State::Behind,
+        };
+        Some(Cell { shape: Shape::Instance, state, hue: 0 })
+    });
+    let copies = files.iter().map(|file| copies(card).find(|chip| chip.file == *file).map(cell));
+    instances.chain(copies).take(ROWS_LIMIT).collect()
 }
 
 fn cell(chip: &Chip) -> Cell {
     let shape = match chip.kind {
-        "instance" => Shape::Instance,
         "data" | "parity" => Shape::Shard,
         _ if chip.versions.len() > 1 => Shape::Siblings,
         _ => Shape::Whole,
@@ -229,17 +248,24 @@ fn entries(logs: &Logs, server: ServerId) -> Vec<Option<Cell>> {
     cells.take(end).skip(end.saturating_sub(ENTRIES_LIMIT)).map(entry).collect()
 }
 
-fn backup(scene: &Scene) -> Option<Column> {
-    let files = scene.panels.iter().find_map(|panel| match panel {
-        Panel::Backup(backup) => Some(&backup.files),
-        _ => None,
-    })?;
-    let copy = |row: &Row| {
-        let (file, _) = files.iter().find(|(file, _)| *row == Row::File(*file))?;
-        Some(Cell { shape: Shape::Whole, state: State::Fresh, hue: hue_index(*file) })
-    };
-    let cells = rows(scene).iter().map(copy).collect();
-    Some(Column { server: None, status: "backup", is_primary: false, border: Border::None, queue: 0, cells })
+fn backup(run: &Run) -> Option<Column> {
+    let stored = backup_files(run.scene())?;
+    let copy =
+        |file| stored.contains(&file).then(|| Cell { shape: Shape::Whole, state: State::Fresh, hue: hue_index(file) });
+    let services = run.view().services.iter().map(|_| None);
+    let cells = services.chain(files(run.scene()).into_iter().map(copy)).take(ROWS_LIMIT).collect();
+    Some(Column { server: None, status: "backup", badge: None, border: Border::None, queue: 0, cells })
+}
+
+fn badge(card: &Card, scene: &Scene) -> Option<Badge> {
+    let mut rows = scene.logs.iter().flat_map(|logs| &logs.rows);
+    if card.status != ServerStatus::Up {
+        None
+    } else if card.is_leader {
+        Some(Badge::Primary)
+    } else {
+        rows.any(|row| row.server == card.id && row.votes.is_some()).then_some(Badge::Candidate)
+    }
 }
 
 /// Where every server has a link to every other, only the busy and the broken ones are drawn.
