@@ -46,8 +46,9 @@ export async function inspect(lab, server) {
   await lab.find("fault-disk");
 }
 
+/** Opens "Try to break it", and returns its list of single failures. The dialog stays open. */
 export async function audit(lab) {
-  await lab.click("tab-audit", "audit");
+  await lab.click("search");
   return lab.text("audit-report");
 }
 

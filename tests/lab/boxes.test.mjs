@@ -106,8 +106,12 @@ test("nothing overlaps in any dialog or view at any size", () => withLayoutCheck
   await lab.click("view-table");
   await check("the table");
   await lab.click("view-stage");
+  await lab.click("tab-ledger");
   await audit(lab);
-  for (const tab of ["tab-audit", "tab-client", "tab-figures", "tab-inspect", "tab-ledger"]) {
+  await lab.find("search-watch");
+  await check("the search");
+  await lab.press("Escape");
+  for (const tab of ["tab-client", "tab-figures", "tab-inspect", "tab-ledger"]) {
     await lab.click(tab);
     await check(tab);
   }

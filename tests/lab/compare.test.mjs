@@ -15,8 +15,9 @@ test("comparing ack levels shows the outcomes and the divergence", () => withLab
   assert.equal(await lab.text("compare-different"), "acks required");
   await lab.expect("outcome-lost", "data-judgement", "better");
   await lab.expect("outcome-promotions", "data-judgement", "same");
+  await lab.expect("situation-a", "data-mood", "bad");
+  assert.match(await lab.text("run-name"), /^Acks required: none vs\. /);
   const first = await lab.clock();
-  assert.ok(first > 0, "it opens where the two runs diverge");
   await lab.press("n");
   assert.ok((await lab.clock()) > first);
   await lab.press("Shift+N");

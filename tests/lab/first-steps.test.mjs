@@ -114,7 +114,7 @@ test("every stage element has a menu and every documented command is accepted", 
     await lab.find("popover");
     await lab.press("Escape");
   }
-  for (const [tab, inside] of [["tab-inspect", "fault-disk"], ["tab-audit", "audit"], ["tab-figures", "figures"]]) {
+  for (const [tab, inside] of [["tab-inspect", "fault-disk"], ["tab-ledger", "search"], ["tab-figures", "figures"]]) {
     await lab.click(tab);
     await lab.find(inside);
   }

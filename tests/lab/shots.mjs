@@ -37,6 +37,7 @@ test("the opening, the invariants, the audit and a write", () => withShots(async
   await save("invariants-named", "[data-testid=invariants] details ul");
   await audit(lab);
   await save("audit");
+  await lab.press("Escape");
   // The audit has paused the run.
   await lab.click("play", "tab-ledger", "write-open");
   await fillFile(lab, "plan.txt", "Keep three copies.");
@@ -132,7 +133,8 @@ test("the tour of the lab, on one sheet", () => withLab(DESKTOP, DEFAULT_LAB, as
   await lab.click("heal-all");
   await pause(lab);
   await audit(lab);
-  await take("What if tries every single failure from this very moment.");
+  await take("Try to break it tries every single failure from this very moment.");
+  await lab.press("Escape");
   await lab.click("view-spacetime");
   await lab.focus("spacetime");
   await lab.press("ArrowRight");

@@ -80,13 +80,14 @@ test("the card is on a phone too", () => withLab(PHONE, IDLE, async (lab) => {
 }));
 
 test("the audit leaves the run alone, shows a failure on a branch, and its remedy is run", () => withLab(DESKTOP, IDLE, async (lab) => {
+  await lab.setSpeed("1×");
   const report = await audit(lab);
   assert.match(report, /draft\.txt/, "the single copy is a single point of failure");
-  assert.match(report, /notes\.txt/, "a pair of faults stops the writes of the three copies");
+  await lab.click("search-details", "audit-pairs");
+  await lab.expectText("audit-details", "Pairs of failures");
   await lab.expect("server-S1", "data-status", "up");
   await lab.assertAccessible();
   await lab.assertFitsWidth();
-  await lab.setSpeed("1×");
   await lab.clickAt("[data-testid=show-me][aria-label*='Killing S1 loses draft.txt']");
   await lab.expect("server-S1", "data-status", "killed");
   await lab.find("tree");
@@ -99,8 +100,8 @@ test("the audit leaves the run alone, shows a failure on a branch, and its remed
 
 test("a loss that needs writes in flight is shown", () => withLab(DESKTOP, IDLE, async (lab) => {
   await pickScenario(lab, scenario("ack-none"));
-  await audit(lab);
   await lab.setSpeed("1×");
+  await audit(lab);
   await lab.clickAt("[data-testid=show-me][aria-label*='With writes in flight, killing S1']");
   await lab.expect("server-S1", "data-status", "killed");
   await lab.click("tab-ledger");

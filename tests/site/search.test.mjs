@@ -29,10 +29,11 @@ test("a find has its why and its remedy, is saved as a scenario, and is told in 
   await page.getByTestId("try").click();
   await page.getByTestId("search").click();
   await ended(page);
+  await says(page.getByTestId("audit-summary"), /^A single fault can lose acknowledged data/);
   await says(page.getByTestId("search-sentence"), /^With 1 fault, an acknowledged write to \S+ would be lost/);
   await says(page.getByTestId("search-fault-list"), /^The faults: kill S1\.$/i);
   await says(page.getByTestId("search-why"), /only S1 had it on disk/);
-  await says(page.getByTestId("search-remedy"), /^How to prevent it: Wait for an ack from 1 replica/);
+  await says(page.getByTestId("search-remedy"), /^A tested fix: Wait for an ack from 1 replica/);
   await page.getByTestId("search-details").click();
   await says(page.getByTestId("search-confirmation"), /found no loss/);
   await assertAccessible(page);
@@ -63,6 +64,7 @@ test("the front page attacks its own cluster on the table, and again after the f
   await says(page.getByTestId("server-S1"), /if killed/);
   const fix = page.getByRole("button", { name: "Fix it and try again" });
   await fix.waitFor(SLOW);
+  await says(page.getByTestId("fix-cost"), /^It costs 2 more copies/);
   await assertAccessible(page);
   await page.getByTestId("attack-details").click();
   await says(page.getByTestId("search-confirmation"), /the same attack loses nothing/);
@@ -75,14 +77,13 @@ test("the front page attacks its own cluster on the table, and again after the f
   await close(page);
 });
 
-test("a story's game applies a fix, shows it at work, and adopts it", async () => {
+test("a story's game applies a fix with one press, and shows it at work", async () => {
   const page = await open("#/example/ack-none");
   await page.emulateMedia({ reducedMotion: "reduce" });
   await page.getByTestId("try").click();
   await page.getByTestId("search").click();
   await page.getByTestId("search-fix").click(SLOW);
-  await page.locator('[data-testid="search-panel"][data-round="2"]').waitFor(SLOW);
-  await page.getByTestId("search-toggle").click();
+  await page.getByTestId("search-applied").filter({ hasText: "The same faults now lose no acknowledged write" }).waitFor(SLOW);
   await page.getByTestId("search-rerun").click(SLOW);
   await page.locator('[data-step="1"]').waitFor();
   for (let step = 0; step < 12; step++) {
@@ -90,8 +91,12 @@ test("a story's game applies a fix, shows it at work, and adopts it", async () =
   }
   await says(page.getByTestId("caption"), /^No acknowledged write is lost this time/);
   await page.getByTestId("fix").click();
-  await page.getByTestId("search-adopt").click();
-  await page.getByTestId("search-panel").waitFor({ state: "detached" });
+  await page.getByTestId("search-applied").waitFor();
+  await page.keyboard.press("Escape");
+  await page.getByTestId("leave-failure").click();
+  // The story's own run has the fix too.
+  await page.getByTestId("search").click();
+  await says(page.getByTestId("audit-summary"), /^(?!A single fault can lose)/);
   await close(page);
 });
 
@@ -130,11 +135,10 @@ test("a figure with only that button tells a find, and goes back to its own run"
   await close(page);
 });
 
-test("the lab opens a find as a branch, with its steps", async () => {
+test("the lab opens a find as a branch, applies its fix, and compares before and after", async () => {
   const page = await open("#/example/ack-none");
   await navigate(page, "site-lab");
-  await page.getByTestId("details-toggle").click();
-  await page.getByTestId("tab-audit").click();
+  await page.getByTestId("details-toggle").waitFor();
   await page.getByTestId("search").click();
   await page.getByTestId("search-watch").click(SLOW);
   await page.getByText("Found by a search: a loss of an acknowledged write").locator("visible=true").first().waitFor();
@@ -146,5 +150,14 @@ test("the lab opens a find as a branch, with its steps", async () => {
   await says(steps, /only S1 had it on disk/);
   await steps.getByTestId("step-back").click();
   await says(steps, /^(?![^]*only S1 had it on disk)/);
+
+  await page.getByTestId("search").click();
+  await page.getByTestId("search-fix").click(SLOW);
+  await page.getByTestId("search-compare").click(SLOW);
+  await says(page.getByTestId("compare-summary"), /^A loses 1 acknowledged file, and B loses none/);
+  await says(page.getByTestId("run-name"), /^Acks required: none vs\. 1$/);
+  assert.equal(await page.getByTestId("situation-a").getAttribute("data-mood"), "bad");
+  await page.getByTestId("compare-close").click();
+  await says(page.getByTestId("run-name"), /^Asynchronous replication \(modified\)/);
   await close(page);
 });

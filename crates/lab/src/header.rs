@@ -23,9 +23,9 @@ pub(crate) struct Props {
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) seed: u64,
     pub(crate) theme: Theme,
-    /// Whether a comparison is open.
+    /// The title of the open comparison.
     #[prop_or_default]
-    pub(crate) comparing: bool,
+    pub(crate) comparison: Option<String>,
     /// Whether the course is open.
     #[prop_or_default]
     pub(crate) in_course: bool,
@@ -63,11 +63,11 @@ impl Component for Header {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { scenario, comparing, in_course, act, .. } = ctx.props();
+        let Props { scenario, comparison, in_course, act, .. } = ctx.props();
         let is_open = self.more.is_some();
         names::shown(html! {
             <section class="bar" aria-label="Toolbar">
-                <span key="name" class="pick" dir="auto" data-testid="run-name">{ name(scenario) }</span>
+                <span key="name" class="pick" dir="auto" data-testid="run-name">{ comparison.clone().unwrap_or_else(|| name(scenario)) }</span>
                 <button key="open" class="open-run" data-testid="runs" title="Open an example, one of your runs or a file"
                     onclick={act.reform(|_| Act::SavedRuns(SavedRunsAct::Show))}>{ "Open…" }</button>
                 <input key="file" id="scenario-file" class="hidden" type="file" tabindex="-1" aria-label="Choose a scenario file"
@@ -75,7 +75,7 @@ impl Component for Header {
                 <span key="grow" class="grow"></span>
                 <a key="course" class={classes!("button", "course-way", in_course.then_some("on"))} href="#/course" data-testid="course-open" aria-current={in_course.then_some("page")}
                     title="Lessons and challenges">{ icon("M2 3.5c2-1 4-1 6 0 2-1 4-1 6 0v9c-2-1-4-1-6 0-2-1-4-1-6 0zM8 3.5v9") }<span>{ "Course" }</span></a>
-                <key="new">{ (!comparing && !in_course).then(|| new_cluster_button(act)) }</>
+                <key="new">{ (comparison.is_none() && !in_course).then(|| new_cluster_button(act)) }</>
                 <button key="share" data-testid="share" title="A link, a picture or a file of this run (S)"
                     onclick={act.reform(|_| Act::Share(Page::Share))}>{ "Share" }</button>
                 <button key="more" class="is-icon more-open" aria-label="More" title="More" aria-expanded={is_open.to_string()} data-testid="more"
@@ -87,7 +87,7 @@ impl Component for Header {
 }
 
 fn menu(ctx: &Context<Header>, is_open: bool) -> Html {
-    let Props { seed, theme, comparing, act, .. } = ctx.props();
+    let Props { seed, theme, comparison, act, .. } = ctx.props();
     let choose = |make: fn() -> Act| {
         let act = act.clone();
         ctx.link().callback(move |_: MouseEvent| {
@@ -99,7 +99,7 @@ fn menu(ctx: &Context<Header>, is_open: bool) -> Html {
     };
     html! {
         <div key="menu" class="menu bar-menu" hidden={!is_open}>
-            <button data-testid="compare" aria-pressed={comparing.to_string()} title="The key M does the same" onclick={choose(|| Act::Compare(Move::Open))}>
+            <button data-testid="compare" aria-pressed={comparison.is_some().to_string()} title="The key M does the same" onclick={choose(|| Act::Compare(Move::Open))}>
                 { icon("M2 3h5v10H2zM9 3h5v10H9z") }{ "Compare two runs" }
             </button>
             <button class="add-caption" data-testid="caption-open" title="As a step of your own demo" onclick={choose(|| Act::Share(Page::Caption))}>

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::check::Statement;
 use replicarium_engine::event::refusal_sentence;
+use replicarium_engine::notation::shown;
 use replicarium_engine::replication::{Description, Property};
 use replicarium_engine::sim::{FileId, LinkQuality, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::Verdict;
@@ -300,7 +301,17 @@ pub(crate) fn fit(name: &str, limit: usize) -> String {
 /// Formats an override, as in `acks = 1` or `copies of notes.txt = every server`. List entries are named as on the
 /// stage.
 pub(crate) fn setting(scenario: &Scenario, set: &Override) -> String {
-    format!("{} = {}", setting_name(scenario, &set.key), set.value.trim_matches('"'))
+    if set.key.starts_with("backups") && set.value.starts_with(['[', '{']) {
+        return "other backups".to_owned();
+    }
+    format!("{} = {}", setting_name(scenario, &set.key), setting_value(&set.value))
+}
+
+/// A value of a scenario without its quotes, and with a time in microseconds rounded to a readable unit.
+pub(crate) fn setting_value(value: &str) -> String {
+    let value = value.trim().trim_matches('"');
+    let micros = value.strip_suffix(" us").and_then(|number| number.parse::<u64>().ok()).filter(|us| *us >= 1_000);
+    micros.map_or_else(|| value.to_owned(), |micros| shown(Span::from_millis((micros + 500) / 1_000)))
 }
 
 /// The name of a setting of one file, client, server or service, as in `copies of notes.txt`.
@@ -363,6 +374,8 @@ mod tests {
         assert_eq!(describe("protocol.acks=1"), "acks = 1");
         assert_eq!(describe("files[1].copies=\"every server\""), "copies of notes.txt = every server");
         assert_eq!(describe("clients[1].workload.rate = 20"), "workload rate of C1 = 20");
+        assert_eq!(describe("protocol.name=raft"), "protocol = raft");
+        assert_eq!(describe("policy.read_lease=\"608982 us\""), "read_lease = 609 ms");
     }
 
     #[test]

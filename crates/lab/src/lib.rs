@@ -7,7 +7,7 @@
 //! - `restart` and `opening` choose another run, and open it in the background.
 //! - `saved_runs`, `import` and `export` store runs in the browser, read the user's files, and write files.
 //! - `backup` makes and restores the table's backup.
-//! - `analyses` runs the audit and *why*.
+//! - `analyses` opens *Try to break it*, and runs *why*.
 //! - `stage`, `spacetime`, `panes`, `card` and `policy` show the cluster, the diagram, the sidebar, the story and the
 //!   policy editor.
 //! - `dialogs` and `notifications` show dialogs, toasts and announcements.

@@ -12,12 +12,11 @@ use std::task::{Context, Poll, Waker};
 use replicarium_engine::replication::{Description, Layout, Roles};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::Scenario;
-use replicarium_session::analysis::{Causality, Comparison, Contender, Side};
+use replicarium_session::analysis::{Audit, AuditSettings, Causality, Comparison, Contender, Side};
 use replicarium_session::{ChaosTally, Session};
 use yew::prelude::*;
 
 use crate::act::Tab;
-use crate::analyses::audit::AuditRun;
 use crate::analyses::why::Question;
 use crate::card::CompactStory;
 use crate::compare::clock::{Clock, Lanes};
@@ -112,7 +111,7 @@ fn moment(session: &Session) -> Vec<String> {
         let lines = selected.map(|id| [session.server_lines(id), pieces::lines(session, &view, id)].concat());
         html! {
             <Panes {tab} wanted={crate::copies::stepper::WantedCopies::of(session, &view)} backups={crate::panes::backups::Backups::of(session)} view={view.clone()} {start} figures={figures.clone()} broken={broken.clone()} {selected}
-                lines={lines.unwrap_or_default()} failures={failures.clone()} audit={None} event={None} moment={None} act={act.clone()} />
+                lines={lines.unwrap_or_default()} failures={failures.clone()} has_search=true event={None} moment={None} act={act.clone()} />
         }
     });
     // The story is the author's text, which may compare protocols.
@@ -137,8 +136,9 @@ fn whole_run(session: &Session) -> Vec<String> {
     let scenario = session.scenario();
     let act = Callback::noop();
     let settings = Shared::new(session.settings().clone());
-    let mut audit = AuditRun::new(session);
-    audit.slice(|| true);
+    let mut audit = Audit::new(session, AuditSettings::default());
+    while audit.step().is_some() {}
+    let audit = audit.finish();
     let questions = view.ledger.rows.iter().map(|row| {
         let mut question = Question::new(session, &row.name, false);
         question.seek_remedy(session);
@@ -150,11 +150,12 @@ fn whole_run(session: &Session) -> Vec<String> {
             <Drawer scenario={scenario.clone()} settings={settings.clone()} allowed={None} act={act.clone()} />
             <ChaosPanel tally={Shared::new(ChaosTally::default())} {settings} runs=false start={Time::ZERO} is_open=true speed=0 act={act.clone()} />
             <CommandDialog scenario={scenario.clone()} view={view.clone()} given=0 act={act.clone()} />
-            <crate::analyses::audit::AuditPane shown={Some(audit.shown)} act={act.clone()} />
             <>{ for questions }</>
             { spacetime::legend::draw(None, session.description()) }
         </>
     });
+    texts.extend(audit.already_sentences().into_iter().chain(audit.notes));
+    texts.extend(audit.findings.into_iter().map(|finding| finding.sentence));
     texts.extend(crate::keys::help(Some(&view)).map(|(_, meaning)| meaning.to_owned()));
     texts.extend(session.events().into_iter().map(|event| session.sentence(&event)));
     let mut causality = Causality::default();

@@ -1,7 +1,7 @@
 //! The run that a search starts from, which outlives the search's panel.
 
 use std::any::Any;
-use std::cell::{Cell, OnceCell, RefCell};
+use std::cell::{Cell, OnceCell};
 use std::fmt;
 use std::rc::Rc;
 
@@ -16,54 +16,50 @@ pub(crate) fn is_rerun(scenario: &Scenario) -> bool {
     scenario.slug.strip_suffix(RERUN).is_some_and(|slug| slug.ends_with("-failure"))
 }
 
+/// Where *Try to break it* was pressed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// The search starts from a healthy cluster, and a fix leaves the picture as it is.
+    Story,
+    /// The search starts from the run as it is.
+    Lab,
+    /// Only the audit runs, because the learner has to find the fix.
+    Exercise,
+}
+
 /// A run as it was when the panel opened. Reopening the panel resumes its search.
 #[derive(Clone)]
 pub struct Searched(pub(crate) Rc<Shared>);
 
 pub(crate) struct Shared {
     pub(crate) session: Session,
-    pub(crate) is_game: bool,
+    pub(crate) place: Place,
     /// The panel's game. Its type is hidden, so that its code stays in the part of the program that has the panel.
     pub(crate) game: OnceCell<Rc<dyn Any>>,
     pub(crate) wants_fix: Cell<bool>,
-    /// The commands that the run was given, as the adopted fixes change them.
-    pub(crate) commands: RefCell<Vec<TimedCommand>>,
+}
+
+/// A run with the fixes that the user has accepted.
+#[derive(Clone, Debug)]
+pub struct FixedRun {
+    /// The searched run, repeated with the fixes up to the same moment.
+    pub session: Session,
+    /// The last fix, as a sentence.
+    pub instruction: String,
+    /// The commands that the original run was given, as the fixes change them.
+    pub(crate) commands: Vec<TimedCommand>,
 }
 
 impl Searched {
     /// Keeps a copy of the session.
     #[must_use]
-    pub fn new(session: &Session) -> Self {
-        Self::of(session, false)
-    }
-
-    /// Prepares a search that starts from a healthy cluster.
-    pub(crate) fn as_game(session: &Session) -> Self {
-        Self::of(session, true)
-    }
-
-    fn of(session: &Session, is_game: bool) -> Self {
-        Self(Rc::new(Shared {
-            session: session.clone(),
-            is_game,
-            game: OnceCell::new(),
-            wants_fix: Cell::new(false),
-            commands: RefCell::new(given(session).collect()),
-        }))
+    pub fn new(session: &Session, place: Place) -> Self {
+        Self(Rc::new(Shared { session: session.clone(), place, game: OnceCell::new(), wants_fix: Cell::new(false) }))
     }
 
     /// The next panel applies the remedy at once.
     pub(crate) fn ask_for_fix(&self) {
         self.0.wants_fix.set(true);
-    }
-
-    /// The commands for a rerun with the fixes.
-    pub(crate) fn commands(&self) -> Vec<TimedCommand> {
-        self.0.commands.borrow().clone()
-    }
-
-    pub(crate) fn session(&self) -> &Session {
-        &self.0.session
     }
 }
 

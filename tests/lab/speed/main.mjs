@@ -172,8 +172,8 @@ const SLOW_TASKS = [
   { name: "the diagram", buttons: ["[data-testid=view-spacetime]"], seconds: 2 },
   { name: "why a file was lost", buttons: ["[data-testid=view-stage]", "[data-testid=tab-ledger]", "[data-testid='why-draft.txt']"], seconds: 1 },
   { name: "the search for a remedy", buttons: ["[data-testid=seek-remedy]"], seconds: 4 },
-  { name: "the audit", buttons: ["dialog [data-testid=close]", "[data-testid=tab-audit]", "[data-testid=audit]"], seconds: 4 },
-  { name: "the events as a file", buttons: ["[data-testid=audit]", "[data-testid=share]", "[data-testid=export-json-lines]"], seconds: 4 },
+  { name: "the audit", buttons: ["dialog [data-testid=close]", "[data-testid=search]"], seconds: 4 },
+  { name: "the events as a file", buttons: ["dialog [data-testid=close]", "[data-testid=share]", "[data-testid=export-json-lines]"], seconds: 4 },
   { name: "a comparison", buttons: ["[data-testid=opening-cancel]", "[data-testid=more]", "[data-testid=compare]"], seconds: 2 },
   { name: "the end of a comparison", buttons: ["[data-testid=compare-stop]"], seconds: 3 },
 ];

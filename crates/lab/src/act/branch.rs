@@ -22,7 +22,9 @@ pub(crate) enum BranchAct {
     },
     /// Plays a run as a new branch.
     Start(Box<Session>),
-    /// The same for the run of a link, which has its history entry already.
+    /// Continues, paused, in a run with a fix. The branch gets this name.
+    StartFixed(Box<Session>, String),
+    /// Plays the run of a link as a new branch. It has its history entry already.
     StartLinked(Box<Session>),
     ReplaceAll(Box<Branches>),
     /// Applies a command on a new branch.

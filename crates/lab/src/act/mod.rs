@@ -47,11 +47,10 @@ pub(crate) enum Tab {
     Figures,
     Inspect,
     Client,
-    Audit,
 }
 
 impl Tab {
-    pub(crate) const ALL: [Self; 5] = [Self::Ledger, Self::Figures, Self::Inspect, Self::Client, Self::Audit];
+    pub(crate) const ALL: [Self; 4] = [Self::Ledger, Self::Figures, Self::Inspect, Self::Client];
 
     pub(crate) fn title(self) -> &'static str {
         match self {
@@ -59,7 +58,6 @@ impl Tab {
             Self::Figures => "Metrics",
             Self::Inspect => "Inspect",
             Self::Client => "Client",
-            Self::Audit => "What if",
         }
     }
 
@@ -70,7 +68,6 @@ impl Tab {
             Self::Figures => "figures",
             Self::Inspect => "inspect",
             Self::Client => "client",
-            Self::Audit => "audit",
         }
     }
 
@@ -124,7 +121,7 @@ pub(crate) enum Dialog {
     /// A text field for any command.
     Command,
     Why,
-    /// The search for a failure, from this run.
+    /// *Try to break it*, from this run.
     Search(Searched),
     /// Selects the nodes that a partition cuts off.
     Partition,

@@ -22,8 +22,6 @@ pub(crate) enum RestartAct {
     WithRemedy(Vec<Override>),
     /// Restarts with this many copies of the file of this name.
     WithCopies(String, CopyCount),
-    /// Opens a failure that the search has found as a branch.
-    Failure(Arc<Scenario>),
     WithSeed(u64),
     /// Runs a file from the file picker. The note is about its encoding.
     FromChosenFile {

@@ -1,25 +1,32 @@
-//! The audit, *Why*, the search and the consistency check. They work on copies of the run, in slices.
+//! *Try to break it*, *Why* and the consistency check. They work on copies of the run, in slices.
 
-pub(crate) mod audit;
 pub(crate) mod why;
 
+use std::sync::Arc;
+
 use replicarium_engine::world::Command;
-use replicarium_player::view::search::Searched;
-use replicarium_session::Session;
+use replicarium_player::view::search::{Place, Searched};
+use replicarium_scenario::Scenario;
 use replicarium_session::analysis::{Fault, WritesInFlight};
+use replicarium_session::{Opening, Session};
 use yew::prelude::*;
 
-use self::audit::AuditRun;
 use self::why::Question;
 use crate::act::{Act, AnalysisAct, BranchAct, Dialog, HistorySource, PlaybackAct};
 use crate::browser::slice;
-use crate::effect::{Effect, Effects};
+use crate::effect::{Effect, Effects, Toast};
 use crate::labels::Shared;
 
 #[derive(Default)]
 pub(crate) struct Analyses {
-    audit: Option<AuditRun>,
+    watched: Option<WatchedFind>,
     why: Option<Question>,
+}
+
+/// A run that a search has found, and that the user has chosen to watch.
+struct WatchedFind {
+    scenario: Arc<Scenario>,
+    search: Searched,
 }
 
 impl Analyses {
@@ -28,21 +35,27 @@ impl Analyses {
         act: AnalysisAct,
         session: &Session,
         is_playing: bool,
+        place: Place,
         dialog: Option<&Dialog>,
         out: &mut Effects,
     ) {
         match act {
-            AnalysisAct::Audit => {
+            AnalysisAct::TryToBreak => {
                 out.pause();
-                out.push(Effect::ShowAudit);
-                self.audit = Some(AuditRun::new(session));
-                out.later(Act::Analysis(AnalysisAct::AuditSlice));
+                let is_shown = |find: &&WatchedFind| *find.scenario == **session.scenario() && session.given() == 0;
+                let resumed = self.watched.as_ref().filter(is_shown).map(|find| find.search.clone());
+                out.send(Act::Open(Dialog::Search(resumed.unwrap_or_else(|| Searched::new(session, place)))));
             }
-            AnalysisAct::AuditSlice => self.audit_slice(out),
-            AnalysisAct::StopAudit => {
-                if let Some(audit) = &mut self.audit {
-                    audit.stop();
+            AnalysisAct::Watch(scenario) => {
+                if let Some(Dialog::Search(search)) = dialog {
+                    self.watched = Some(WatchedFind { scenario: Arc::clone(&scenario), search: search.clone() });
                 }
+                out.open(scenario.title(), Opening::new(&scenario, scenario.seed), |opened, out| {
+                    out.push(Effect::HideDialog);
+                    out.start(opened.session);
+                    let toast = Toast::info("This is the run that the search found.".to_owned());
+                    out.offer(toast, "Back to the result", || Act::Analysis(AnalysisAct::TryToBreak));
+                });
             }
             AnalysisAct::Why(file) => {
                 out.pause();
@@ -64,10 +77,6 @@ impl Analyses {
                     self.why_slice(out);
                 }
             }
-            AnalysisAct::Search => {
-                out.pause();
-                out.send(Act::Open(Dialog::Search(Searched::new(session))));
-            }
             AnalysisAct::ShowHistory => {
                 out.pause();
                 let mut whole = session.clone();
@@ -76,6 +85,7 @@ impl Analyses {
             }
             AnalysisAct::PlayFaults(at, faults, writes) => {
                 let runs_ahead = writes.is_some();
+                out.push(Effect::HideDialog);
                 out.send(Act::Playback(PlaybackAct::Seek(at)));
                 out.send(Act::Analysis(AnalysisAct::InjectFaults(faults, writes)));
                 if runs_ahead {
@@ -87,23 +97,10 @@ impl Analyses {
         }
     }
 
-    fn audit_slice(&mut self, out: &mut Effects) {
-        let Some(audit) = &mut self.audit else { return };
-        if audit.slice(slice::begin()) {
-            out.later(Act::Analysis(AnalysisAct::AuditSlice));
-        } else {
-            out.announce("The audit has finished.");
-        }
-    }
-
     fn why_slice(&mut self, out: &mut Effects) {
         if self.why.as_mut().is_some_and(|question| question.slice(slice::begin())) {
             out.later(Act::Analysis(AnalysisAct::WhySlice));
         }
-    }
-
-    pub(crate) fn forget_audit(&mut self) {
-        self.audit = None;
     }
 
     pub(crate) fn forget_why(&mut self) {
@@ -112,10 +109,6 @@ impl Analyses {
 
     pub(crate) fn why_paused_playback(&self) -> bool {
         self.why.as_ref().is_some_and(|question| question.paused_playback)
-    }
-
-    pub(crate) fn audit_report(&self, session: &Session) -> Option<audit::Shown> {
-        self.audit.as_ref().map(|audit| audit.shown_in(session))
     }
 
     pub(crate) fn view_why(&self, act: &Callback<Act>) -> Html {

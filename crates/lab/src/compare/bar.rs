@@ -1,16 +1,19 @@
 //! The comparison's top bar: what the two runs share, how they differ, and the buttons that change them.
 
 use replicarium_engine::text::listed;
-use replicarium_session::analysis::{Comparison, Setup, Side};
+use replicarium_session::analysis::{Comparison, Setup, Shared, Side};
 use yew::prelude::*;
 
 use super::Move;
+use super::designs::{self, Difference};
 use crate::act::Act;
 use crate::labels;
 use crate::policy::{protocol, rows};
 
 /// More differences than this are counted instead of named.
 const NAMES_LIMIT: usize = 3;
+/// The keys of the inputs that say what happens to a design.
+const ACTIONS: [&str; 3] = ["plan", "commands", "random faults"];
 
 /// How two runs are set up, with the differences in plain words.
 pub(crate) struct Summary {
@@ -19,17 +22,27 @@ pub(crate) struct Summary {
 }
 
 impl Summary {
-    pub(crate) fn of(comparison: &Comparison) -> Self {
+    /// Both runs must be at their end.
+    pub(super) fn of(comparison: &Comparison, designs: &[Difference]) -> Self {
         let scenarios = Side::BOTH.map(|side| comparison.world(side).session().scenario());
         let mut setup = comparison.setup().clone();
         // Different protocols always have different settings, so don't list those.
         if scenarios[0].settings.policy.files != scenarios[1].settings.policy.files {
             setup.different.retain(|contrast| contrast.key == protocol::KEY || !contrast.key.starts_with("protocol."));
         }
+        // A setting may be a command in one run, and a fault may be planned in only one.
+        let [of_a, of_b] = Side::BOTH.map(|side| designs::actions(comparison.world(side).session()));
+        if !designs.is_empty() && of_a == of_b {
+            setup.different.retain(|contrast| !ACTIONS.contains(&contrast.key.as_str()));
+            setup.same.retain(|same| !ACTIONS.contains(&same.what.as_str()));
+            if !of_a.is_empty() {
+                setup.same.insert(0, Shared { what: "writes and faults".to_owned(), detail: String::new() });
+            }
+        }
         for same in &mut setup.same {
             same.what = in_plain_words(&same.what).to_owned();
         }
-        let mut names: Vec<String> = Vec::new();
+        let mut names: Vec<String> = designs.iter().map(|difference| difference.subject.clone()).collect();
         for contrast in &mut setup.different {
             let key = contrast.key.as_str();
             let has_label = key != protocol::KEY && !key.contains('[');
@@ -87,7 +100,6 @@ pub(crate) fn draw(summary: Option<&Summary>, act: &Callback<Act>) -> Html {
             } else {
                 <p key="same" class="quiet">{ "Starting both runs…" }</p>
             }
-            <span key="grow" class="grow"></span>
             <span key="ways" class="ways">
                 <button key="a" data-testid="change-a" onclick={send(Move::Choose(Side::A))}>{ "Change A…" }</button>
                 <button key="b" data-testid="change-b" onclick={send(Move::Choose(Side::B))}>{ "Change B…" }</button>
@@ -103,7 +115,14 @@ fn list_differences(setup: &Setup) -> String {
     let lines: Vec<String> = setup
         .different
         .iter()
-        .map(|contrast| format!("{}: A {}, B {}", contrast.key, contrast.a.trim_end(), contrast.b.trim_end()))
+        .map(|contrast| {
+            format!(
+                "{}: A {}, B {}",
+                contrast.key,
+                labels::setting_value(&contrast.a),
+                labels::setting_value(&contrast.b)
+            )
+        })
         .collect();
     lines.join("\n")
 }

@@ -2,15 +2,16 @@
 
 use replicarium_engine::sim::Span;
 use replicarium_session::analysis::Side;
-use replicarium_session::{BranchId, Branches};
+use replicarium_session::{BranchId, Branches, StoredBranches};
 
 use replicarium_player::view::share::Page;
 
-use super::Move;
 use super::address::Address;
 use super::state::ComparisonState;
+use super::{Move, Pick, redesign};
 use crate::act::spacetime::SpaceTimeAct;
 use crate::act::{Act, BranchAct, Dialog, ImportAct, PlaybackAct, RestartAct, Routing, SavedRunsAct};
+use crate::browser::saved_runs::STORE;
 use crate::browser::{dom, history, slice};
 use crate::effect::{Effect, Effects};
 use crate::route;
@@ -112,12 +113,18 @@ impl ComparisonMode {
             let other = match act {
                 Move::Open => branches.family().iter().map(|branch| branch.id).rfind(|id| *id != branches.current()),
                 Move::With(branch) => Some(branch),
+                Move::BeforeAndAfter(runs) => {
+                    out.push(Effect::HideDialog);
+                    self.open(None, branches, out);
+                    self.state = self.state.take().map(|state| state.with_fix(runs));
+                    return;
+                }
                 _ => return,
             };
             return self.open(other, branches, out);
         };
         match act {
-            Move::Open | Move::With(_) | Move::Close => self.close(out),
+            Move::Open | Move::With(_) | Move::BeforeAndAfter(_) | Move::Close => self.close(out),
             Move::Swap => {
                 resume_slices(state, out);
                 state.swap();
@@ -140,6 +147,17 @@ impl ComparisonMode {
             Move::Choose(side) => {
                 state.play(false);
                 state.choosing = Some(side);
+                // Without the browser's storage, the other choices remain.
+                out.spawn(async { Act::Compare(Move::Listed(STORE.list().await.unwrap_or_default())) });
+            }
+            Move::Listed(entries) => state.saved = entries.into_iter().filter(|entry| !entry.is_unreadable).collect(),
+            Move::PickSaved(side, entry) => out.spawn(async move {
+                let bytes = STORE.load(&entry.id).await.map(Option::unwrap_or_default);
+                Act::Compare(Move::SavedRead(side, entry.title, bytes.map_err(|error| error.to_string())))
+            }),
+            Move::SavedRead(side, name, bytes) => {
+                state.choosing = None;
+                pick_saved(side, name, bytes, out);
             }
             Move::To(to) => seek(state, to, out),
             Move::NextDifference => seek_difference(state, true, out),
@@ -174,6 +192,15 @@ impl ComparisonMode {
             out.focus(&selector);
         }
         out.focus_if_lost("[data-testid='more']");
+    }
+}
+
+fn pick_saved(side: Side, name: String, bytes: Result<Vec<u8>, String>, out: &mut Effects) {
+    match bytes.and_then(|bytes| StoredBranches::read(&bytes).map_err(|error| error.to_string())) {
+        Ok(stored) => out.open("a saved run", stored.opening(), move |opened, out| {
+            out.send(Act::Compare(Move::Pick(side, Pick::Cluster(redesign::cluster_of(&opened.session, name)))));
+        }),
+        Err(error) => out.error(format!("This run can't be opened: {error}.")),
     }
 }
 

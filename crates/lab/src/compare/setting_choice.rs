@@ -2,16 +2,19 @@
 
 use std::sync::Arc;
 
+use replicarium_engine::world::WorldSettings;
 use replicarium_scenario::{Override, Scenario, override_from_line};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use super::state::changed;
+use super::redesign::changed;
 use crate::policy::rows::{self, Section, Setting};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub(super) scenario: Arc<Scenario>,
+    /// The settings in effect.
+    pub(super) settings: WorldSettings,
     /// The first choice, as in `protocol.acks = none`.
     pub(super) line: String,
     /// Gets a line with which the scenario can run.
@@ -19,8 +22,8 @@ pub(super) struct Props {
 }
 
 #[component]
-pub(super) fn SettingChoice(Props { scenario, line, choose }: &Props) -> Html {
-    let sections = use_memo((), |()| sections(scenario));
+pub(super) fn SettingChoice(Props { scenario, settings, line, choose }: &Props) -> Html {
+    let sections = use_memo((), |()| sections(settings, scenario));
     let chosen = use_state(|| override_from_line(line));
     let error = use_state(|| None::<String>);
     let mut settings = sections.iter().flat_map(|section| &section.settings);
@@ -75,8 +78,8 @@ pub(super) fn SettingChoice(Props { scenario, line, choose }: &Props) -> Html {
 }
 
 /// The settings that have another value to choose.
-fn sections(scenario: &Scenario) -> Vec<Section> {
-    let mut sections = rows::sections(&scenario.settings, scenario);
+fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Section> {
+    let mut sections = rows::sections(settings, scenario);
     for section in &mut sections {
         section.settings.retain(|setting| setting.choices.iter().any(|choice| choice.value != setting.now));
     }

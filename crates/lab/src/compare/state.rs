@@ -3,18 +3,19 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::Span;
-use replicarium_scenario::{Override, Scenario, nearest_setting, override_from_line};
+use replicarium_scenario::Scenario;
 use replicarium_session::analysis::{Comparison, Contender, OutcomeRow, Progress, Side};
 use replicarium_session::{Branch, BranchId, Opened, Opening, Session};
 
-use super::Pick;
 use super::address::Address;
 use super::bar::Summary;
 use super::clock::Lanes;
 use super::run_view::RunView;
+use super::{Pick, designs, moment, redesign};
 use crate::browser::dom;
-use crate::labels::Shared;
-use crate::policy::{fit, protocol};
+use crate::browser::saved_runs::Entry;
+use crate::labels::{self, Shared};
+use crate::policy::replay::commands_to_replay;
 use crate::time::speed::{DEFAULT_SPEED, Pacer};
 
 /// The interval between updates of the status texts and numbers during playback, in milliseconds. Faster updates would
@@ -25,7 +26,10 @@ const REFRESH_INTERVAL_MS: f64 = 200.0;
 pub(crate) struct OpenedRuns {
     pub(super) comparison: Comparison,
     pub(super) shown: [RunView; 2],
-    pub(super) setup: Summary,
+    /// None until both runs have reached the end, where their settings are read.
+    pub(super) setup: Option<Summary>,
+    /// The names of the designs, if they differ.
+    names: Option<[String; 2]>,
     pub(super) lanes: Shared<Lanes>,
     pub(super) rows_at_end: Shared<Vec<OutcomeRow>>,
     pub(super) rows_now: Shared<Vec<OutcomeRow>>,
@@ -33,6 +37,13 @@ pub(crate) struct OpenedRuns {
     refreshed_at_ms: f64,
     /// The next step to take once both runs have reached the end.
     finish_step: FinishStep,
+}
+
+/// The run of one side. It stays while the other side is changed.
+struct SideRun {
+    session: Session,
+    /// The number of commands that could not be applied in it.
+    skipped: usize,
 }
 
 /// The steps that follow once both runs have reached the end. Each takes one time slice.
@@ -57,12 +68,14 @@ pub(crate) struct ComparisonState {
     current: BranchId,
     pub(super) picks: [Pick; 2],
     /// The runs opened so far. `opening` is the one in progress.
-    opened: [Option<Contender>; 2],
+    opened: [Option<SideRun>; 2],
     opening: Option<Opening>,
     /// `None` until both runs are open.
     pub(super) arena: Option<OpenedRuns>,
     pub(super) error_message: Option<String>,
     pub(super) choosing: Option<Side>,
+    /// The runs in the browser's storage, whose clusters can be chosen.
+    pub(super) saved: Vec<Entry>,
     pub(super) playing: bool,
     pub(super) speed: usize,
     pub(super) pacer: Pacer,
@@ -77,14 +90,17 @@ pub(crate) struct ComparisonState {
 }
 
 impl ComparisonState {
-    /// Compares a run with another branch, or else with its scenario's first variation, or else with a changed setting.
+    /// Compares a run with another branch, or else with a variation that has the same plan, or else with a changed setting.
     pub(crate) fn new(here: &Session, current: BranchId, other: Option<BranchId>, branches: Vec<Branch>) -> Self {
         // The earlier branch is what was there before the change.
         let is_other_older = other.is_some_and(|other| other.0 < current.0);
         let other = other.map(Pick::Branch);
         let scenario = here.scenario();
-        let variation = || (scenario.variation.is_none() && !scenario.tries.is_empty()).then_some(Pick::Variation(1));
-        let setting = || Pick::Setting(another_setting(scenario));
+        let has_same_plan =
+            |number: &usize| scenario.varied(Some(*number)).is_ok_and(|varied| varied.plan == scenario.plan);
+        let tries = if scenario.variation.is_none() { scenario.tries.len() } else { 0 };
+        let variation = || (1..=tries).find(has_same_plan).map(Pick::Variation);
+        let setting = || Pick::Setting(redesign::another_setting(scenario));
         let other = other.or_else(variation).unwrap_or_else(setting);
         Self {
             picks: if is_other_older { [other, Pick::Here] } else { [Pick::Here, other] },
@@ -96,6 +112,7 @@ impl ComparisonState {
             arena: None,
             error_message: None,
             choosing: None,
+            saved: Vec::new(),
             playing: false,
             speed: DEFAULT_SPEED,
             pacer: Pacer::default(),
@@ -116,6 +133,15 @@ impl ComparisonState {
         }
     }
 
+    pub(super) fn with_fix(self, [before, after]: [Arc<Scenario>; 2]) -> Self {
+        Self { picks: [Pick::Scenario("Before the fix", before), Pick::Scenario("After the fix", after)], ..self }
+    }
+
+    #[cfg(test)]
+    pub(crate) fn situation(&self, side: Side) -> replicarium_session::analysis::Situation {
+        self.arena.as_ref().expect("both runs are open").comparison.situation(side)
+    }
+
     #[cfg(test)]
     pub(crate) fn outcome(&self) -> Option<(String, Vec<OutcomeRow>)> {
         self.arena.as_ref().map(|arena| (arena.summary.clone(), arena.comparison.outcome_at_end()))
@@ -131,15 +157,21 @@ impl ComparisonState {
         &self.here
     }
 
+    /// The run whose writes and faults a new design on this side meets.
+    pub(crate) fn opposite(&self, side: Side) -> &Session {
+        self.opened[side.other() as usize].as_ref().map_or(&self.here, |run| &run.session)
+    }
+
+    pub(crate) fn skipped(&self, side: Side) -> usize {
+        self.opened[side as usize].as_ref().map_or(0, |run| run.skipped)
+    }
+
     pub(crate) fn is_playing(&self) -> bool {
         self.playing
     }
 
     pub(crate) fn pick(&self, side: Side) -> &Pick {
-        match side {
-            Side::A => &self.picks[0],
-            Side::B => &self.picks[1],
-        }
+        &self.picks[side as usize]
     }
 
     /// Whether both runs have finished and their outcomes are known.
@@ -155,11 +187,8 @@ impl ComparisonState {
 
     /// Replaces one of the two runs.
     pub(crate) fn choose(&mut self, side: Side, pick: Pick) {
-        let place = match side {
-            Side::A => 0,
-            Side::B => 1,
-        };
-        self.picks[place] = pick;
+        self.picks[side as usize] = pick;
+        self.opened[side as usize] = None;
         self.length = None;
         self.reset();
     }
@@ -167,12 +196,12 @@ impl ComparisonState {
     pub(crate) fn swap(&mut self) {
         let moment = self.arena.as_ref().map(|arena| arena.comparison.now());
         self.picks.swap(0, 1);
+        self.opened.swap(0, 1);
         self.reset();
         self.moment = moment;
     }
 
     fn reset(&mut self) {
-        self.opened = [None, None];
         self.opening = None;
         self.arena = None;
         self.error_message = None;
@@ -212,8 +241,6 @@ impl ComparisonState {
     fn take_finish_step(&mut self) {
         let Some(arena) = &mut self.arena else { return };
         let comparison = &mut arena.comparison;
-        let first = comparison.first_difference().map(|first| first.at);
-        let to = self.moment.or(first).unwrap_or_else(|| comparison.length());
         arena.finish_step = match arena.finish_step {
             FinishStep::Tracks => {
                 arena.lanes = Shared::new(Lanes::of(comparison));
@@ -222,12 +249,20 @@ impl ComparisonState {
             FinishStep::Table => {
                 arena.rows_at_end = Shared::new(comparison.outcome_at_end());
                 arena.summary = comparison.summary();
+                let runs = Side::BOTH.map(|side| comparison.world(side).session());
+                let differences = designs::differences(runs);
+                arena.names = designs::names(&differences);
+                arena.setup = Some(Summary::of(comparison, &differences));
+                for (opened, run) in self.opened.iter_mut().flatten().zip(runs) {
+                    opened.session = run.clone();
+                }
                 for (shown, side) in arena.shown.iter_mut().zip(Side::BOTH) {
                     shown.choose_table(comparison, side);
                 }
                 FinishStep::Seek(Side::A)
             }
             FinishStep::Seek(side) => {
+                let to = *self.moment.get_or_insert_with(|| moment::telling(comparison));
                 comparison.seek_one(side, to);
                 if side == Side::A { FinishStep::Seek(Side::B) } else { FinishStep::Show }
             }
@@ -243,20 +278,25 @@ impl ComparisonState {
     }
 
     fn open_next(&mut self, has_time: impl FnMut() -> bool) {
-        if let Some(place) = self.opened.iter().position(Option::is_none) {
-            match self.open(&self.picks[place].clone(), has_time) {
-                Ok(opened) => self.opened[place] = opened,
+        // A new design needs the other side's run.
+        let missing = Side::BOTH.into_iter().filter(|side| self.opened[*side as usize].is_none());
+        if let Some(side) = missing.min_by_key(|side| matches!(self.pick(*side), Pick::Setting(_) | Pick::Cluster(_))) {
+            match self.open(side, has_time) {
+                Ok(opened) => self.opened[side as usize] = opened,
                 Err(error_message) => self.error_message = Some(error_message),
             }
             return;
         }
-        let [Some(a), Some(b)] = std::mem::take(&mut self.opened) else { return };
+        let [Some(a), Some(b)] = &self.opened else { return };
+        let a = Contender::new(&self.name(&self.picks[0]), a.session.clone());
+        let b = Contender::new(&self.name(&self.picks[1]), b.session.clone());
         let usual = Comparison::usual_length(a.session(), b.session());
         let length = self.length.map_or(usual, |length| length.min(usual));
         let comparison = Comparison::new(a, b, length);
         self.arena = Some(OpenedRuns {
             shown: Side::BOTH.map(|side| RunView::new(&comparison, side)),
-            setup: Summary::of(&comparison),
+            setup: None,
+            names: None,
             lanes: Shared::new(Lanes::of(&comparison)),
             rows_at_end: Shared::new(Vec::new()),
             rows_now: Shared::new(comparison.outcome_now()),
@@ -268,49 +308,40 @@ impl ComparisonState {
     }
 
     /// Works on opening a run for one time slice. Returns `None` if there is more to do.
-    fn open(&mut self, pick: &Pick, has_time: impl FnMut() -> bool) -> Result<Option<Contender>, String> {
-        let name = self.name(pick);
-        if *pick == Pick::Here {
-            return Ok(Some(Contender::new(&name, self.here.clone())));
+    fn open(&mut self, side: Side, has_time: impl FnMut() -> bool) -> Result<Option<SideRun>, String> {
+        if *self.pick(side) == Pick::Here {
+            return Ok(Some(SideRun { session: self.here.clone(), skipped: 0 }));
         }
         let mut opening = match self.opening.take() {
             Some(opening) => opening,
-            None => self.opening_of(pick)?,
+            None => self.opening_of(side)?,
         };
-        let opened = opening.go_on(has_time).map_err(|error| crate::labels::sentence(&error.to_string()))?;
-        let Some(Opened { session, .. }) = opened else {
+        let opened = opening.go_on(has_time).map_err(|error| labels::sentence(&error.to_string()))?;
+        let Some(Opened { session, refused, .. }) = opened else {
             self.opening = Some(opening);
             return Ok(None);
         };
-        Ok(Some(match pick {
-            Pick::Here | Pick::Branch(_) | Pick::Scenario(_) | Pick::Link(_) => Contender::new(&name, session),
-            Pick::Variation(_) | Pick::Setting(_) => Contender::like_in(&name, session, &self.here),
-        }))
+        Ok(Some(SideRun { session, skipped: refused }))
     }
 
     /// Starts opening the chosen run.
-    fn opening_of(&self, pick: &Pick) -> Result<Opening, String> {
-        let seed = self.here.seed();
-        let varied = |scenario: Scenario| Opening::new(&Arc::new(scenario), seed);
-        match pick {
-            Pick::Here => Ok(Opening::new(self.here.scenario(), seed)),
+    fn opening_of(&self, side: Side) -> Result<Opening, String> {
+        let here = &self.here;
+        match self.pick(side) {
+            Pick::Here => Ok(Opening::new(here.scenario(), here.seed())),
             Pick::Branch(id) => {
                 let branch = self.branches.iter().find(|branch| branch.id == *id);
                 let branch = branch.ok_or_else(|| "This branch no longer exists.".to_owned())?;
                 Ok(Opening::of_run(&branch.run, None))
             }
-            Pick::Variation(number) => self
-                .here
-                .scenario()
-                .varied(Some(*number))
-                .map(varied)
-                .map_err(|error| crate::labels::sentence(&error.message)),
-            Pick::Link(link) => Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
-            Pick::Setting(line) => changed(self.here.scenario(), line).map(varied),
-            Pick::Scenario(slug) => {
-                let scenario = Scenario::by_slug(slug).ok_or_else(|| "There is no such scenario.".to_owned())?;
-                Ok(Opening::new(scenario, seed))
+            Pick::Variation(number) => {
+                let varied = here.scenario().varied(Some(*number)).map_err(|error| labels::sentence(&error.message))?;
+                Ok(Opening::like(&Arc::new(varied), here.seed(), commands_to_replay(here, here.commands(), &[])))
             }
+            Pick::Link(link) => Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
+            Pick::Setting(line) => redesign::with_setting(self.opposite(side), line),
+            Pick::Cluster(cluster) => redesign::in_cluster(self.opposite(side), cluster),
+            Pick::Scenario(_, scenario) => Ok(Opening::new(scenario, scenario.seed)),
         }
     }
 
@@ -329,20 +360,33 @@ impl ComparisonState {
                 let tried = number.checked_sub(1).and_then(|at| self.here.scenario().tries.get(at));
                 tried.map_or_else(|| "a variation".to_owned(), |tried| tried.title.clone())
             }
-            Pick::Setting(line) => line.clone(),
+            Pick::Setting(_) => "With another setting".to_owned(),
             Pick::Link(link) => {
                 self.origin.as_ref().and_then(|origin| origin.name_of(link)).unwrap_or("a linked run").to_owned()
             }
-            Pick::Scenario(slug) => {
-                Scenario::by_slug(slug).map_or_else(|| slug.clone(), |scenario| scenario.title().to_owned())
-            }
+            Pick::Cluster(cluster) => cluster.name.clone(),
+            Pick::Scenario(name, _) => (*name).to_owned(),
         }
     }
 
-    /// The labels of the two runs: the one setting in which they differ, or else the names of the choices.
+    /// The labels of the two runs: their designs if those differ, or else the names of the choices.
     pub(crate) fn labels(&self) -> [String; 2] {
-        let by_setting = self.arena.as_ref().and_then(|arena| arena.comparison.setup().labels());
-        by_setting.unwrap_or_else(|| [self.name(&self.picks[0]), self.name(&self.picks[1])])
+        let designs = self.arena.as_ref().and_then(|arena| arena.names.clone());
+        designs.unwrap_or_else(|| self.picks.each_ref().map(|pick| self.name(pick)))
+    }
+
+    pub(crate) fn title(&self) -> String {
+        if !self.is_ready() {
+            return "Two runs side by side".to_owned();
+        }
+        let [a, b] = self.labels();
+        // "Acks required: none vs. 1"
+        match (a.split_once(": "), b.split_once(": ")) {
+            (Some((subject, _)), Some((same, value))) if subject == same && !value.contains(": ") => {
+                format!("{a} vs. {value}")
+            }
+            _ => format!("{a} vs. {b}"),
+        }
     }
 
     /// The branches other than the current one.
@@ -428,27 +472,4 @@ impl ComparisonState {
     pub(crate) fn paint(&self) {
         self.arena.iter().flat_map(|arena| &arena.shown).for_each(RunView::paint);
     }
-}
-
-/// A setting that differs from the scenario's, to compare against by default.
-pub(crate) fn another_setting(scenario: &Scenario) -> String {
-    let rule = scenario.another_rule().map(|Override { key, value }| format!("{key} = {value}"));
-    rule.unwrap_or_else(|| "policy.failover = manual".to_owned())
-}
-
-/// The scenario with a `key = value` line applied.
-pub(crate) fn changed(scenario: &Scenario, line: &str) -> Result<Scenario, String> {
-    let Some(Override { key, value }) = override_from_line(line) else {
-        return Err("Enter a key and a value, such as policy.checksums = false.".to_owned());
-    };
-    if key == protocol::KEY {
-        return fit::fit(scenario, &[(key, value)], &|_| true).map(|fitted| fitted.scenario);
-    }
-    protocol::set(scenario, &key, &value).map_err(|error| {
-        let suggestion = if key.contains(['.', '[']) { None } else { nearest_setting(line) };
-        suggestion.map_or_else(
-            || format!("{error}."),
-            |suggestion| format!("{key} is not a setting. Did you mean {suggestion}?"),
-        )
-    })
 }

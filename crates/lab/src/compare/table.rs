@@ -31,17 +31,11 @@ pub(crate) fn Outcomes(props: &Props) -> Html {
     };
     let caption = if *at_end { "Outcome of both runs at the end" } else { "Outcome of both runs so far" };
     let (different, same) = arrange(rows);
-    html! {
-        <aside class="outcomes" aria-label="Outcomes" data-testid="outcomes">
-            <div key="headline" class="headline">
-                <b>{ "Outcome" }</b>
-                <small data-testid="compare-summary">{ summary }</small>
-            </div>
-            <div key="when" class="segments" role="group" aria-label="Time shown in the table">
-                <button key="end" aria-pressed={at_end.to_string()} data-testid="at-end" onclick={show(true)}>{ format!("At the end, {}", Time::ZERO + *end) }</button>
-                <button key="now" aria-pressed={(!at_end).to_string()} data-testid="at-now" onclick={show(false)}>{ format!("Now, {}", Time::ZERO + *now) }</button>
-            </div>
-            <table key="table">
+    let is_bytes = |row: &&OutcomeRow| matches!(row.a, Measure::Bytes(_));
+    let (bytes, different): (Vec<_>, Vec<_>) = different.into_iter().partition(is_bytes);
+    let table = |caption: &'static str, rows: Vec<&OutcomeRow>| {
+        html! {
+            <table>
                 <caption class="visually-hidden">{ caption }</caption>
                 <thead>
                     <tr>
@@ -51,14 +45,22 @@ pub(crate) fn Outcomes(props: &Props) -> Html {
                         <th scope="col">{ "B − A" }</th>
                     </tr>
                 </thead>
-                <tbody>{ for different.into_iter().map(row) }</tbody>
-                if !same.is_empty() {
-                    <tbody data-testid="outcomes-same">
-                        <tr class="heading"><th scope="rowgroup" colspan="4">{ "Same in both runs" }</th></tr>
-                        <>{ for same.into_iter().map(row) }</>
-                    </tbody>
-                }
+                <tbody>{ for rows.into_iter().map(row) }</tbody>
             </table>
+        }
+    };
+    html! {
+        <aside class="outcomes" aria-label="Outcomes" data-testid="outcomes">
+            <p class="outcome-summary" data-testid="compare-summary">{ summary }</p>
+            <div class="outcome-time" role="group" aria-label="Time shown in the table">
+                <button aria-pressed={at_end.to_string()} data-testid="at-end" onclick={show(true)}>{ format!("At the end, {}", Time::ZERO + *end) }</button>
+                <button aria-pressed={(!at_end).to_string()} data-testid="at-now" onclick={show(false)}>{ format!("Now, {}", Time::ZERO + *now) }</button>
+            </div>
+            if !different.is_empty() { { table(caption, different) } }
+            <details data-testid="outcomes-more">
+                <summary>{ "Details: bytes, and what is the same" }</summary>
+                { table("Further outcomes", [bytes, same].concat()) }
+            </details>
         </aside>
     }
 }

@@ -12,16 +12,21 @@ use super::{Move, Pick, bar, world};
 use crate::act::Act;
 
 pub(crate) fn setup(state: &ComparisonState, act: &Callback<Act>) -> Html {
-    bar::draw(state.arena.as_ref().map(|arena| &arena.setup), act)
+    bar::draw(state.arena.as_ref().and_then(|arena| arena.setup.as_ref()), act)
 }
 
 /// The dialog that picks the run for one side, if it is open.
 pub(crate) fn chooser(state: &ComparisonState, act: &Callback<Act>) -> Option<Html> {
     let side = state.choosing?;
     let branches: Vec<_> = state.others().map(|branch| (branch.id, branch.name.clone())).collect();
+    let opposite = state.opposite(side);
+    // The reader of a link has another scenario open than the one that is compared.
+    let own = state.here().scenario();
+    let variations = if own.slug == opposite.scenario().slug { own.tries.as_slice() } else { &[] };
+    let variations: Vec<_> = variations.iter().map(|tried| tried.title.clone()).collect();
     Some(html! {
-        <Choose key={side.letter()} {side} pick={state.pick(side).clone()} scenario={state.here().scenario().clone()}
-            here={state.name(&Pick::Here)} {branches} act={act.clone()} />
+        <Choose key={side.letter()} {side} pick={state.pick(side).clone()} scenario={opposite.scenario().clone()}
+            settings={opposite.settings().clone()} here={state.name(&Pick::Here)} {branches} {variations} saved={state.saved.clone()} act={act.clone()} />
     })
 }
 
@@ -39,10 +44,10 @@ pub(crate) fn worlds(state: &ComparisonState, act: &Callback<Act>) -> Html {
     if let Some((side, full)) = comparison.full() {
         summary.push(format!("Both runs end here because in {}, {full}.", side.letter()));
     }
-    let skipped = Side::BOTH.into_iter().map(|side| (side, comparison.world(side).skipped()));
+    let skipped = Side::BOTH.into_iter().map(|side| (side, state.skipped(side)));
     for (side, count) in skipped.filter(|(_, count)| *count > 0) {
-        let commands = if count == 1 { "1 command".to_owned() } else { format!("{count} commands") };
-        summary.push(format!("{commands} from this run could not be applied in {}.", side.letter()));
+        let actions = replicarium_engine::text::counted(count as u64, "action");
+        summary.push(format!("{actions} could not be repeated in {}.", side.letter()));
     }
     html! {
         <>

@@ -5,7 +5,7 @@ use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Direction, Placement};
 use yew::Classes;
 
-use crate::act::{Act, AnalysisAct, Dialog, ExportAct, ImportAct, PolicyAct, RestartAct, Tab};
+use crate::act::{Act, AnalysisAct, Dialog, ExportAct, ImportAct, PolicyAct, RestartAct};
 use crate::course::opened::Opened;
 
 /// The current locks. Nothing is locked unless an exercise is open.
@@ -119,19 +119,17 @@ pub(super) fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
         Act::Restart(RestartAct::WithRemedy(settings)) => settings.iter().find_map(|one| opened.setting_lock(&one.key)),
         Act::Restart(RestartAct::WithCopies(..)) => Some(opened.lock_message("A rerun with other copies")),
         Act::Analysis(AnalysisAct::PlayFaults(..)) if opened.exercise.kind == Kind::Build => None,
-        Act::Restart(RestartAct::Variation(_) | RestartAct::Failure(_))
-        | Act::Analysis(AnalysisAct::PlayFaults(..) | AnalysisAct::Search) => {
+        Act::Restart(RestartAct::Variation(_)) | Act::Analysis(AnalysisAct::PlayFaults(..) | AnalysisAct::Watch(_)) => {
             Some("In an exercise, you have to find the faults yourself.".to_owned())
         }
-        Act::Analysis(AnalysisAct::Audit | AnalysisAct::SeekRemedy) | Act::ShowTab(Tab::Audit)
+        Act::Analysis(AnalysisAct::TryToBreak | AnalysisAct::SeekRemedy)
             if crate::course::assignment::is_assessment() =>
         {
             Some("The audit and remedies are locked in an assessment.".to_owned())
         }
         Act::Analysis(
-            AnalysisAct::Audit | AnalysisAct::ShowHistory | AnalysisAct::Why(_) | AnalysisAct::SeekRemedy,
-        )
-        | Act::ShowTab(Tab::Audit) => opened.explanation_lock(),
+            AnalysisAct::TryToBreak | AnalysisAct::ShowHistory | AnalysisAct::Why(_) | AnalysisAct::SeekRemedy,
+        ) => opened.explanation_lock(),
         Act::Share(_) | Act::Export(ExportAct::Start(_)) => opened.sharing_lock(),
         Act::Compare(_) => {
             Some("Comparisons are only available in the lab. Leave the exercise to compare runs.".to_owned())

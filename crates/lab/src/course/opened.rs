@@ -390,7 +390,7 @@ impl Opened {
         let is_open = !self.exercise.questions.is_empty() && !self.shows_answers();
         is_open.then(|| {
             let state = if self.explains_answers() { "unlock after you answer" } else { "are locked in an assessment" };
-            format!("“Why?” and “What if” {state}, because they would give the answer away.")
+            format!("“Why?” and “Try to break it” {state}, because they would give the answer away.")
         })
     }
 

@@ -4,7 +4,7 @@ use replicarium_player::topics::{self, Example, Topic};
 use yew::prelude::*;
 
 use super::modal::Modal;
-use crate::act::{Act, Dialog, ImportAct, RestartAct};
+use crate::act::{Act, Dialog, ImportAct, RestartAct, SavedRunsAct};
 
 pub(crate) fn draw(saved_runs: Html, act: &Callback<Act>) -> Html {
     html! {
@@ -13,6 +13,8 @@ pub(crate) fn draw(saved_runs: Html, act: &Callback<Act>) -> Html {
                 <div class="share-row">
                     <button data-testid="open-new-cluster" onclick={act.reform(|_| Act::Open(Dialog::NewCluster))}>{ "New cluster…" }</button>
                     <button data-testid="open-scenario" onclick={after_closing(act, || Act::Import(ImportAct::ChooseScenario))}>{ "Open a scenario file…" }</button>
+                    <button data-testid="fresh-run" title="Opens the lab's first scenario. Your runs stay saved."
+                        onclick={act.reform(|_| Act::SavedRuns(SavedRunsAct::Fresh))}>{ "Start afresh" }</button>
                 </div>
                 <section class="example-topics"><h3>{ "Examples" }</h3>{ for topics::all().iter().map(|one| topic(one, act)) }</section>
                 <section><h3>{ "Your runs" }</h3>{ saved_runs }</section>

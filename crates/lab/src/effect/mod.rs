@@ -55,8 +55,6 @@ pub(crate) enum Effect {
         message: String,
     },
     ShowNewCluster,
-    /// Unfolds the details, at the audit.
-    ShowAudit,
     ShowFirstStep,
     /// Chooses a speed at which a variation's result comes soon.
     AwaitVariation,

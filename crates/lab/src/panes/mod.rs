@@ -17,10 +17,10 @@ use replicarium_table::verdicts::Verdicts;
 use yew::prelude::*;
 
 use crate::act::{Act, Tab};
-use crate::analyses::audit::{AuditPane, Shown};
 use crate::browser::dom;
 use crate::copies::stepper::WantedCopies;
 use crate::course::locks::Locks;
+use crate::dialogs::search;
 use crate::labels::Shared;
 use crate::names;
 use crate::panes::client::ClientPane;
@@ -54,7 +54,8 @@ pub(crate) struct Props {
     #[prop_or_default]
     pub(crate) applied_twice: Vec<FileId>,
     pub(crate) wanted: WantedCopies,
-    pub(crate) audit: Option<Shown>,
+    /// Whether the ledger begins with the button *Try to break it*.
+    pub(crate) has_search: bool,
     /// The details of the event selected in the space-time diagram.
     pub(crate) event: Option<Shared<EventDetails>>,
     /// The stage at the time of that event, while the diagram is shown.
@@ -88,7 +89,7 @@ impl Component for Panes {
             backups,
             applied_twice,
             wanted,
-            audit,
+            has_search,
             event,
             moment,
             locks,
@@ -96,7 +97,7 @@ impl Component for Panes {
         } = ctx.props();
         let pane = match tab {
             Tab::Ledger => {
-                html! { <LedgerPane key="ledger" view={view.clone()} verdicts={verdicts.clone()} wanted={wanted.clone()} backups={backups.clone()} applied_twice={applied_twice.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /> }
+                html! { <>if *has_search { <div class="pane-action">{ search::button(locks, act) }</div> }<LedgerPane key="ledger" view={view.clone()} verdicts={verdicts.clone()} wanted={wanted.clone()} backups={backups.clone()} applied_twice={applied_twice.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /></> }
             }
             Tab::Figures => html! { <FiguresPane key="figures" figures={figures.clone()} /> },
             Tab::Inspect => {
@@ -112,7 +113,6 @@ impl Component for Panes {
                     </>
                 }
             }
-            Tab::Audit => html! { <AuditPane key="audit" shown={audit.clone()} act={act.clone()} /> },
             Tab::Client => {
                 html! { <ClientPane key="client" view={view.clone()} failures={failures.clone()} start={*start} act={act.clone()} /> }
             }

@@ -10,7 +10,6 @@ use super::backups::Backups;
 use super::figures::Figures;
 use super::{Panes, ledger};
 use crate::act::{Act, Tab};
-use crate::analyses::audit;
 use crate::browser::dom;
 use crate::copies::stepper::WantedCopies;
 use crate::course::locks::Locks;
@@ -137,7 +136,7 @@ impl Sidebar {
         session: &Session,
         monitor: &Monitor,
         diagram: &DiagramPanel,
-        audit: Option<audit::Shown>,
+        has_search: bool,
         locks: Locks,
         act: &Callback<Act>,
     ) -> Html {
@@ -147,7 +146,7 @@ impl Sidebar {
                 wanted={WantedCopies::of(session, view)} backups={Backups::of(session)} applied_twice={ledger::applied_twice(session, view)}
                 figures={self.metrics.clone()} broken={monitor.violations()} failures={self.failures(session, view)}
                 selected={self.inspected} lines={self.details.lines.clone()}
-                event={diagram.pinned_details()} moment={diagram.moment()} {audit} {locks} act={act.clone()} />
+                event={diagram.pinned_details()} moment={diagram.moment()} {has_search} {locks} act={act.clone()} />
         }
     }
 }

@@ -12,5 +12,6 @@ pub(crate) mod panels;
 pub(crate) mod protocol;
 pub(crate) mod reading;
 pub(crate) mod relevance;
+pub(crate) mod replay;
 pub(crate) mod rows;
 mod table;

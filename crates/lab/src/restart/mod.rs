@@ -33,12 +33,6 @@ pub(crate) fn update(act: RestartAct, session: &Session, original_seed: u64, loc
                 out.info(format!("Restarted the scenario with {setting} and the same seed."));
             });
         }
-        RestartAct::Failure(scenario) => {
-            out.open(scenario.title(), Opening::new(&scenario, scenario.seed), |opened, out| {
-                out.push(Effect::HideDialog);
-                out.start(opened.session);
-            });
-        }
         RestartAct::NewCluster(scenario) => {
             out.open("the new cluster", Opening::new(&scenario, session.seed()), |opened, out| {
                 out.push(Effect::HideDialog);

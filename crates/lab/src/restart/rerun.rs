@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::replication::{PolicyChange, counted};
-use replicarium_engine::sim::Time;
-use replicarium_engine::world::{Command, CopyCount};
-use replicarium_scenario::{Override, Scenario, TimedCommand};
+use replicarium_engine::replication::counted;
+use replicarium_engine::world::CopyCount;
+use replicarium_scenario::{Override, Scenario};
 use replicarium_session::{Opening, Session};
 
 use crate::act::{Act, RestartAct};
 use crate::course::locks::Locks;
 use crate::effect::{Effect, Effects};
 use crate::policy::fit::{Fitted, fit};
+use crate::policy::replay::commands_to_replay;
+use crate::policy::rows;
 use crate::{copies, labels};
 
 pub(super) fn with_policy(
@@ -26,7 +27,7 @@ pub(super) fn with_policy(
         Ok(fitted) => fitted,
         Err(conflict) => return out.error(conflict),
     };
-    let mut description: Vec<String> = changes.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+    let mut description: Vec<String> = changes.iter().map(|(key, value)| in_words(&scenario, key, value)).collect();
     if added_servers > 0 {
         description.push(counted(added_servers as u64, "more server"));
     }
@@ -51,6 +52,15 @@ pub(super) fn with_policy(
             out.send(*then);
         }
     });
+}
+
+/// A change in the words of the editor, as in "“Replication protocol” set to Raft".
+fn in_words(changed: &Scenario, key: &str, value: &str) -> String {
+    let mut all = rows::sections(&changed.settings, changed).into_iter().flat_map(|section| section.settings);
+    match all.find(|setting| setting.key == key && !key.contains('[')) {
+        Some(setting) => format!("“{}” set to {}", setting.label, setting.shown()),
+        None => labels::setting(changed, &Override { key: key.to_owned(), value: value.to_owned() }),
+    }
 }
 
 pub(super) fn with_remedy(settings: &[Override], session: &Session, out: &mut Effects) {
@@ -92,48 +102,4 @@ pub(super) fn with_copies(file: &str, copies: CopyCount, session: &Session, out:
         out.start(opened.session);
         out.info(format!("Restarted the run with {change}.{actions}"));
     });
-}
-
-/// The commands to replay under other settings, with times relative to the run's start. Policy changes to the keys in
-/// `changes` are dropped, because the new values apply from the start.
-fn commands_to_replay(old: &Session, given: &[TimedCommand], changes: &[(String, String)]) -> Vec<TimedCommand> {
-    let is_new = |rule: &PolicyChange| changes.iter().any(|(key, _)| *key == rule.key());
-    let again = |timed: &TimedCommand| {
-        let command = match timed.command.clone() {
-            Command::SetPolicy { changes } => {
-                let changes: Vec<PolicyChange> = changes.into_iter().filter(|rule| !is_new(rule)).collect();
-                if changes.is_empty() {
-                    return None;
-                }
-                Command::SetPolicy { changes }
-            }
-            command => command,
-        };
-        Some(TimedCommand { at: Time::ZERO + timed.at.since(old.start()), command })
-    };
-    given.iter().filter_map(again).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use replicarium_scenario::command_from_text;
-
-    use super::*;
-
-    #[test]
-    fn commands_are_replayed_under_other_settings() {
-        let mut old = Session::new(&Scenario::all()[0], 61);
-        old.advance(old.start() + replicarium_engine::sim::Span::from_millis(500));
-        old.apply(Command::Kill { server: replicarium_engine::sim::ServerId(1) }).unwrap();
-        old.advance(old.start() + replicarium_engine::sim::Span::from_millis(900));
-        let rule = command_from_text("policy = { acks = 2, fencing = false }", 0).unwrap();
-        old.apply(rule).unwrap();
-        let scenario = Arc::new(old.scenario().set("protocol.acks", "1").unwrap());
-        let commands = commands_to_replay(&old, old.commands(), &[("protocol.acks".to_owned(), "1".to_owned())]);
-        assert_eq!(commands.len(), 2);
-        assert!(matches!(&commands[1].command, Command::SetPolicy { changes } if changes.len() == 1));
-        let opened = Opening::like(&scenario, old.seed(), commands).go_on(|| true).unwrap().unwrap();
-        assert_eq!((opened.given, opened.refused), (2, 0));
-        assert_eq!((opened.session.now(), opened.session.commands().len()), (opened.session.start(), 2));
-    }
 }

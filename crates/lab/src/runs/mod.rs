@@ -128,6 +128,12 @@ impl Runs {
                     out.focus_if_lost("[data-testid=play]");
                 }
             }
+            BranchAct::StartFixed(session, name) => {
+                if self.begin_named(*session, &name, timeline, out) {
+                    self.push_history();
+                    out.pause();
+                }
+            }
             BranchAct::StartLinked(session) => {
                 if self.begin(*session, timeline, out) {
                     history::replace(self.branches.current());
@@ -222,8 +228,12 @@ impl Runs {
     /// Plays a run as a new branch; returns whether that worked.
     fn begin(&mut self, session: Session, timeline: &Timeline, out: &mut Effects) -> bool {
         let name = naming::branch_name(self.session(), &session);
+        self.begin_named(session, &name, timeline, out)
+    }
+
+    fn begin_named(&mut self, session: Session, name: &str, timeline: &Timeline, out: &mut Effects) -> bool {
         self.summaries.remember_current(&self.branches, timeline);
-        let has_begun = report(self.branches.begin(session, &name), out).is_some();
+        let has_begun = report(self.branches.begin(session, name), out).is_some();
         if has_begun {
             out.push(Effect::RunReplaced);
             out.play();

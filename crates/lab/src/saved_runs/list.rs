@@ -23,10 +23,7 @@ pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
     html! {
         <>
             { body }
-            <div key="actions" class="share-row">
-                <p class="note">{ "They are saved in this browser, and never uploaded. Each cluster of your own has an entry. Examples are branches of one entry, until you start a new run." }</p>
-                <button data-testid="fresh-run" onclick={act.reform(|_| Act::SavedRuns(SavedRunsAct::Fresh))}>{ "Start a new run" }</button>
-            </div>
+            <p key="note" class="note">{ "They are saved in this browser, and never uploaded. Each cluster of your own has an entry. Examples are branches of one entry, until you start afresh." }</p>
         </>
     }
 }

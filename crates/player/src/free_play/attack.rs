@@ -212,6 +212,14 @@ impl FreePlay {
         self.attack.as_ref().filter(|run| !run.is_playing())?.report.as_ref()
     }
 
+    /// The cost of the offered fix, if the caption has no room for it.
+    pub(crate) fn cost_beside_offer(&self) -> Option<&str> {
+        let FixState::Found(fix) = &self.attack.as_ref()?.fix else { return None };
+        let advice = &self.picture.table.advice;
+        let is_offered = advice.offer.as_ref().is_some_and(|offer| offer.step == Step::Fix);
+        (is_offered && !advice.text.contains(&fix.cost)).then_some(&fix.cost)
+    }
+
     #[cfg(test)]
     pub(crate) fn shown_attack(&self) -> Option<&Attack> {
         let Phase::Playing { attack, .. } = &self.attack.as_ref()?.phase else { return None };

@@ -1,5 +1,6 @@
 //! Everything that can happen to the player.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Content, FileId, Time};
@@ -9,6 +10,7 @@ use replicarium_table::grid::request::Request;
 
 use crate::action::Action;
 use crate::free_play::saved::Saved;
+use crate::searched::FixedRun;
 
 /// Each part has an enum of its own and matches it without a wildcard, so a forgotten handler doesn't compile.
 #[derive(Clone, Debug)]
@@ -103,8 +105,10 @@ pub(crate) enum SearchMessage {
     Watch(Arc<Scenario>),
     /// Applies the remedy for that failure, and searches again.
     Fix,
+    /// Returns to the search's result.
+    Resume,
     /// Plays the design that the search's remedies have led to.
-    Adopt(Vec<Override>),
+    Adopt(Rc<FixedRun>),
     /// Returns to what was shown before the failure, by its button or by the browser's Back.
     LeaveFailure,
 }

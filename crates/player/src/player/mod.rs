@@ -237,7 +237,7 @@ impl Player {
                 }
             }
             Message::Story(message) => return self.update_story(message),
-            Message::Search(message) => return self.update_search(message),
+            Message::Search(message) => return Ok(self.update_search(message)),
             Message::Scripted(message) => return self.handle_with_notice(*message),
             Message::Slice => {
                 self.continue_opening();
@@ -320,13 +320,13 @@ impl Player {
         Ok(Response::Nothing)
     }
 
-    fn update_search(&mut self, message: SearchMessage) -> Outcome {
+    fn update_search(&mut self, message: SearchMessage) -> Response {
         match message {
             SearchMessage::Begin => {
                 self.context.report(Report::Action("search", None));
                 if let Mode::FreePlay(free_play) = &mut self.mode {
                     free_play.begin_attack(1);
-                    return Ok(Response::Acted);
+                    return Response::Acted;
                 }
                 self.dialog = self.mode.session().map(|session| self.search.begin(session));
             }
@@ -336,17 +336,20 @@ impl Player {
                 }
                 self.open(Opener::new(Source::of(scenario), Purpose::Failure));
             }
-            SearchMessage::Fix => self.dialog = self.search.fix(),
-            SearchMessage::Adopt(fixes) => {
-                self.dialog = None;
-                if let Some(opener) = self.search.adopt(&fixes)? {
+            SearchMessage::Fix => self.dialog = self.search.resume(true),
+            SearchMessage::Resume => self.dialog = self.search.resume(false),
+            SearchMessage::Adopt(fixed) => {
+                self.search.adopt(fixed);
+                if let Some(opener) = self.search.fixed_run() {
                     self.open(opener);
+                    // The dialog stays, and searches the fixed design.
+                    self.dialog = self.search.resume(false);
                     self.context.report(Report::Action("settings", None));
                 }
             }
             SearchMessage::LeaveFailure => self.leave_failure(),
         }
-        Ok(Response::Nothing)
+        Response::Nothing
     }
 
     fn respond(&mut self, outcome: Outcome) {

@@ -1,43 +1,48 @@
 //! *Try to break it* in a story: the search, which waits while its find is watched.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
-use replicarium_scenario::Override;
 use replicarium_session::{Opening, Session};
-use replicarium_table::opening::with_settings;
 
 use super::dialog::Dialog;
 use super::opener::{Opener, Purpose};
-use crate::searched::Searched;
+use crate::searched::{FixedRun, Place, Searched};
 use crate::source::Source;
 
 #[derive(Default)]
 pub(super) struct Search {
     /// The last search. It is kept while its find is watched.
     searched: Option<Searched>,
+    /// The run with the fixes of that search.
+    fixed: Option<Rc<FixedRun>>,
 }
 
 impl Search {
     pub(super) fn begin(&mut self, session: &Session) -> Dialog {
-        Dialog::Search(self.searched.insert(Searched::as_game(session)).clone())
+        self.fixed = None;
+        Dialog::Search(self.searched.insert(Searched::new(session, Place::Story)).clone())
     }
 
-    /// Returns to the last search, which applies its remedy at once.
-    pub(super) fn fix(&self) -> Option<Dialog> {
+    /// Returns to the last search, which applies its remedy at once if `wants_fix`.
+    pub(super) fn resume(&self, wants_fix: bool) -> Option<Dialog> {
         let searched = self.searched.clone()?;
-        searched.ask_for_fix();
+        if wants_fix {
+            searched.ask_for_fix();
+        }
         Some(Dialog::Search(searched))
     }
 
-    /// Starts the scenario that was searched over, with these settings and with the visitor's actions except faults.
-    pub(super) fn adopt(&mut self, fixes: &[Override]) -> Result<Option<Opener>, String> {
-        let Some(searched) = self.searched.take() else { return Ok(None) };
-        let session = searched.session();
-        let scenario =
-            with_settings(session.scenario(), fixes).map_err(|error| format!("That isn't possible: {error}"))?;
-        let scenario = Arc::new(scenario);
-        let commands = searched.commands().into_iter().filter(|timed| !timed.command.is_fault()).collect();
+    pub(super) fn adopt(&mut self, fixed: Rc<FixedRun>) {
+        self.fixed = Some(fixed);
+    }
+
+    /// Starts the scenario that was searched over, with the fixes and with the visitor's actions except faults.
+    pub(super) fn fixed_run(&self) -> Option<Opener> {
+        let FixedRun { session, commands, .. } = self.fixed.as_deref()?;
+        let scenario = Arc::clone(session.scenario());
+        let commands = commands.iter().filter(|timed| !timed.command.is_fault()).cloned().collect();
         let opening = Opening::like(&scenario, session.seed(), commands);
-        Ok(Some(Opener::with(Ok(opening), Source::Scenario(scenario, session.seed()), Purpose::Fixed)))
+        Some(Opener::with(Ok(opening), Source::Scenario(scenario, session.seed()), Purpose::Fixed))
     }
 }

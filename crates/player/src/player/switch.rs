@@ -88,7 +88,10 @@ impl Player {
             Purpose::Failure => Beginning::Failure,
             Purpose::Rerun | Purpose::Fixed => Beginning::WithoutSteps,
         };
+        // The search that has made a fix goes on.
+        let search = self.dialog.take_if(|dialog| matches!((&purpose, dialog), (Purpose::Fixed, Dialog::Search(_))));
         self.leave_mode();
+        self.dialog = search.or(self.dialog.take());
         let judge = if self.context.options.history { self.environment.judge } else { None };
         let story = (narration.begin)(session, source, judge, beginning, &mut self.context);
         self.mode = if matches!(beginning, Beginning::Failure) { Mode::Failure(story) } else { Mode::Story(story) };
@@ -104,7 +107,8 @@ impl Player {
     pub(super) fn leave_failure(&mut self) {
         self.opener.take_if(|opener| matches!(opener.purpose, Purpose::Failure));
         if matches!(self.mode, Mode::Failure(_)) {
-            self.open(Opener::new(self.context.options.source.clone(), Purpose::Return));
+            let original = || Opener::new(self.context.options.source.clone(), Purpose::Return);
+            self.open(self.search.fixed_run().unwrap_or_else(original));
         }
     }
 }

@@ -23,6 +23,8 @@ const WRITES: u64 = 5;
 /// The most servers that are crashed.
 const DOWN_LIMIT: usize = 3;
 
+const NOT_MEASURED: &str = "not measured";
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Cost {
     /// The fewest and the most for a file, as "1–3".
@@ -44,12 +46,25 @@ impl Cost {
         let measured = &rows[..rows.len().min(FILES)];
         let refusal = match (0..=DOWN_LIMIT).find(|down| measured.iter().any(|row| refuses_writes(&world, row, *down)))
         {
-            _ if measured.is_empty() => "not measured".to_owned(),
+            _ if measured.is_empty() => NOT_MEASURED.to_owned(),
             Some(down) => format!("with {} down", counted(down as u64, "server")),
             None => format!("not even with {DOWN_LIMIT} servers down"),
         };
         let latencies = measured.iter().filter_map(|row| latency(&mut world, &row.name));
         Self { copies, latency: range(latencies, " ms"), refusal }
+    }
+
+    /// What has changed since an earlier design, in sentences.
+    pub(crate) fn since(&self, before: &Self) -> String {
+        let mut sentences = Vec::new();
+        let has_changed = |new: &str, old: &str| new != old && new != NOT_MEASURED && old != NOT_MEASURED;
+        if has_changed(&self.latency, &before.latency) {
+            sentences.push(format!("A write takes {} instead of {}.", self.latency, before.latency));
+        }
+        if has_changed(&self.refusal, &before.refusal) {
+            sentences.push(format!("Writes are refused {}.", self.refusal));
+        }
+        sentences.join(" ")
     }
 }
 
@@ -103,8 +118,35 @@ fn latency(world: &mut World, file: &str) -> Option<u64> {
 fn range(values: impl Iterator<Item = u64>, unit: &str) -> String {
     let values: Vec<u64> = values.collect();
     match values.iter().min().zip(values.iter().max()) {
-        None => "not measured".to_owned(),
+        None => NOT_MEASURED.to_owned(),
         Some((min, max)) if min == max => format!("{min}{unit}"),
         Some((min, max)) => format!("{min}–{max}{unit}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replicarium_engine::sim::ServerId;
+    use replicarium_engine::world::Direction;
+    use replicarium_scenario::Scenario;
+
+    use super::*;
+
+    #[test]
+    fn only_a_new_server_costs_a_server() {
+        let server = ServerId(3);
+        let cut = Command::Partition { side: vec![server.into()], direction: Direction::Both };
+        for (fault, repair) in [(cut, Command::HealAll), (Command::Crash { server }, Command::Restart { server })] {
+            let mut session = Session::new(&Arc::new(Scenario::free_play()), 61);
+            session.advance(session.now() + SETTLING);
+            session.apply(fault).unwrap();
+            session.advance(session.now() + SETTLING);
+            let cost = of_fix(&session, &[repair]);
+            assert!(!cost.contains("server"), "{cost}");
+            let cost = of_fix(&session, &[Command::AddServer { zone: None }]);
+            assert!(cost.starts_with("It costs 1 more server"), "{cost}");
+        }
     }
 }

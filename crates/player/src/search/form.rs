@@ -1,6 +1,7 @@
 //! The settings of a search.
 
 use replicarium_engine::replication::Property;
+use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Search, SearchError, SearchFault, SearchGoal, SearchSettings};
 
@@ -37,12 +38,16 @@ pub(crate) struct Form {
 }
 
 impl Form {
-    /// A run that the user has changed is searched from now, since the changes may be part of its design. A game
-    /// is only about lost writes and stopped service, unless the visitor asks for more.
-    pub(crate) fn new(session: &Session, is_game: bool) -> Self {
-        let is_from_now = session.given() > 0;
+    /// A run that the user has changed is searched from now, since the changes may be part of its design. So is one
+    /// whose script has changed a setting. Linearizability is left out unless the user asks for it, because few
+    /// designs promise it. A story is only about lost writes and stopped service.
+    pub(crate) fn new(session: &Session, is_story: bool) -> Self {
+        let has_new_settings =
+            session.command_history().iter().any(|timed| matches!(timed.command, Command::SetPolicy { .. }));
+        let is_from_now = session.given() > 0 || has_new_settings;
         let mut settings = SearchSettings::default();
-        settings.goals = if is_game { vec![SearchGoal::LostWrite, SearchGoal::Outage] } else { goals(session) };
+        settings.goals = if is_story { vec![SearchGoal::LostWrite, SearchGoal::Outage] } else { goals(session) };
+        settings.goals.retain(|goal| *goal != SearchGoal::Linearizability);
         let schedules = usize::try_from(settings.schedules).unwrap_or(usize::MAX);
         Self { settings, kinds: session.usual_faults(), schedules, is_from_now }
     }
@@ -58,13 +63,14 @@ impl Form {
         }
     }
 
-    /// The search, and its number of schedules.
-    pub(crate) fn begin(&self, session: &Session) -> Result<(Search, usize), SearchError> {
+    /// Begins a search for these goals.
+    pub(crate) fn begin(&self, session: &Session, goals: &[SearchGoal]) -> Result<Search, SearchError> {
         let mut settings = self.settings.clone();
+        settings.goals = goals.to_vec();
         settings.kinds = Some(self.kinds.clone());
         settings.schedules = self.schedules as u64;
         let begin = if self.is_from_now { Search::new } else { Search::from_start };
-        Ok((begin(session, settings)?, self.schedules))
+        begin(session, settings)
     }
 }
 

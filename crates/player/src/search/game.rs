@@ -1,14 +1,16 @@
-//! The rounds of a search: find a failure, apply its remedy, and search again.
+//! The rounds of *Try to break it*: try the single failures, search for the worst, apply its remedy, and start again.
 //!
-//! In stories and figures, a fix may give a file more copies, even if the visitor chose its number of copies.
-//! If another file is already on every server, such a fix puts this file on every server too.
+//! A fix may give a file more copies, even if the visitor chose its number of copies. In stories and figures, if
+//! another file is already on every server, such a fix puts this file on every server too.
 
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{BackupAction, Command};
-use replicarium_scenario::{Override, Scenario, TimedCommand};
-use replicarium_session::analysis::{Counterexample, Progress, RemedySearch, Search, SearchRemedy, SearchResult};
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::analysis::{
+    Audit, Counterexample, Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult,
+};
 use replicarium_session::{Opening, Session};
 use replicarium_table::is_free_play;
 use replicarium_table::opening::with_settings;
@@ -16,8 +18,10 @@ use replicarium_table::opening::with_settings;
 use super::cost::Cost;
 use super::form::{Change, Form};
 use super::report::Report;
-use super::{rerun, verdict};
-use crate::searched::given;
+use super::rerun::{self, BeforeAndAfter};
+use super::singles::{self, Audited};
+use super::verdict;
+use crate::searched::{FixedRun, Place, given};
 
 /// The time that each of the visitor's commands gets to take effect.
 const COMMAND_TIME: Span = Span::from_millis(500);
@@ -62,6 +66,9 @@ fn healthy(session: &Session) -> Session {
 pub(crate) enum Work {
     /// Opens the run with the fixes.
     Opening(Box<Opening>),
+    Singles(Box<Audit>),
+    /// The audit again, with pairs of failures. It leaves the search's result as it is.
+    Pairs(Box<Audit>),
     Search(Box<Search>),
     Remedy(Box<RemedySearch>),
 }
@@ -81,17 +88,34 @@ pub(crate) struct RemedyResult {
     pub(crate) remedy: Option<SearchRemedy>,
 }
 
+/// The last fix that was applied.
+pub(crate) struct AppliedFix {
+    remedy: SearchRemedy,
+    /// The failure that it was for.
+    failure: Counterexample,
+    /// That failure without the fix and with it, once the fixed run is open.
+    pub(crate) runs: Option<BeforeAndAfter>,
+    /// What was changed, and what that was seen to do. It is empty until the fixed run is open.
+    pub(crate) sentences: String,
+}
+
 pub(crate) struct Game {
     /// The run with the fixes so far.
     pub(crate) session: Session,
-    pub(crate) fixes: Vec<Override>,
-    /// The remedies that made those fixes. They may also have changed the visitor's commands.
-    pub(crate) applied: Vec<SearchRemedy>,
-    /// The overrides of the present remedy, if it can be applied.
-    next_fixes: Option<Vec<Override>>,
+    pub(crate) place: Place,
+    /// The commands of the user's own run, as the fixes so far change them.
+    commands: Vec<TimedCommand>,
+    pub(crate) applied: Option<AppliedFix>,
+    /// The fixed run, until the host has taken it.
+    pub(crate) to_adopt: Option<FixedRun>,
+    /// The scenario with the present remedy, if that can be applied.
+    next_scenario: Option<Arc<Scenario>>,
     pub(crate) form: Form,
     pub(crate) work: Option<Work>,
     pub(crate) progress: Progress,
+    pub(crate) audited: Option<Audited>,
+    /// A search that has found a failure, while another one looks for a loss.
+    milder: Option<Box<Search>>,
     pub(crate) result: Option<Result<SearchResult, String>>,
     /// The result of the search for a remedy, once that has ended.
     pub(crate) remedy: Option<RemedyResult>,
@@ -100,62 +124,83 @@ pub(crate) struct Game {
     change: Option<String>,
     /// Whether the remedy is applied as soon as it is found.
     pub(crate) wants_fix: bool,
-    /// Outside the lab, a remedy leaves the picture as it is, and may change the visitor's commands.
-    pub(crate) is_simple_view: bool,
-    /// The failure that the last fix was for.
-    fixed: Option<Counterexample>,
-    /// The story in which the design with the fixes survives that failure.
-    pub(crate) rerun: Option<Arc<Scenario>>,
 }
 
 impl Game {
-    /// Creates the game and starts its first search.
-    pub(crate) fn new(session: &Session, is_game: bool) -> Self {
-        let session = if is_game { healthy(session) } else { session.clone() };
+    /// Creates the game and starts its first round.
+    pub(crate) fn new(original: &Session, place: Place) -> Self {
+        let session = if place == Place::Story { healthy(original) } else { original.clone() };
         let mut game = Self {
-            form: Form::new(&session, is_game),
+            form: Form::new(&session, place == Place::Story),
             session,
-            fixes: Vec::new(),
-            applied: Vec::new(),
-            next_fixes: None,
+            place,
+            commands: given(original).collect(),
+            applied: None,
+            to_adopt: None,
+            next_scenario: None,
             work: None,
             progress: Progress { done: 0, total: 1 },
+            audited: None,
+            milder: None,
             result: None,
             remedy: None,
             rounds: Vec::new(),
             change: Some("Original design".to_owned()),
             wants_fix: false,
-            is_simple_view: is_game,
-            fixed: None,
-            rerun: None,
         };
         game.start();
         game
     }
 
+    /// Begins a round. The single failures of a design are tried only once.
     fn start(&mut self) {
         self.result = None;
         self.remedy = None;
+        self.milder = None;
         self.wants_fix = false;
-        let change = self.change.take().or_else(|| self.rounds.pop().map(|round| round.change)).unwrap_or_default();
-        let fresh = (!self.form.is_from_now).then(|| Session::new(self.session.scenario(), self.session.seed()));
-        self.rounds.push(Round {
-            change,
-            cost: Cost::of(fresh.as_ref().unwrap_or(&self.session)),
-            result: String::new(),
-        });
-        match self.form.begin(&self.session) {
-            Ok((search, total)) => {
-                self.progress = Progress { done: 0, total };
+        if self.place != Place::Exercise {
+            let change = self.change.take().or_else(|| self.rounds.pop().map(|round| round.change));
+            let fresh = (!self.form.is_from_now).then(|| Session::new(self.session.scenario(), self.session.seed()));
+            let cost = Cost::of(fresh.as_ref().unwrap_or(&self.session));
+            self.rounds.push(Round { change: change.unwrap_or_default(), cost, result: String::new() });
+        }
+        let is_audited = self.audited.as_ref().is_some_and(|audited| audited.report.is_complete);
+        if is_audited || !singles::has_subject(&self.session) {
+            self.search(&self.form.settings.goals.clone());
+        } else {
+            self.progress = Progress { done: 0, total: 1 };
+            self.work = Some(Work::Singles(singles::begin(&self.session, false)));
+        }
+    }
+
+    fn search(&mut self, goals: &[SearchGoal]) {
+        if self.place == Place::Exercise {
+            return;
+        }
+        match self.form.begin(&self.session, goals) {
+            Ok(search) => {
+                self.progress = Progress { done: 0, total: self.form.schedules };
                 self.work = Some(Work::Search(Box::new(search)));
             }
             Err(error) => self.fail(&error),
         }
     }
 
+    fn end_singles(&mut self, audit: Box<Audit>) {
+        self.audited = Some(Audited::new(audit, false));
+        self.search(&self.form.settings.goals.clone());
+    }
+
     /// Stops the work in progress, or else searches again.
     pub(crate) fn toggle(&mut self) {
         match self.work.take() {
+            Some(Work::Singles(audit)) => {
+                self.end_singles(audit);
+                if self.work.is_some() {
+                    self.toggle();
+                }
+            }
+            Some(Work::Pairs(audit)) => self.audited = Some(Audited::new(audit, true)),
             Some(Work::Search(mut search)) => {
                 search.stop();
                 self.work = Some(Work::Search(search));
@@ -163,6 +208,13 @@ impl Game {
             Some(Work::Remedy(remedies)) => self.conclude(&remedies, false),
             opening @ Some(Work::Opening(_)) => self.work = opening,
             None => self.start(),
+        }
+    }
+
+    pub(crate) fn try_pairs(&mut self) {
+        if self.work.is_none() {
+            self.progress = Progress { done: 0, total: 1 };
+            self.work = Some(Work::Pairs(singles::begin(&self.session, true)));
         }
     }
 
@@ -188,36 +240,48 @@ impl Game {
 
     /// The remedy, if it can be applied.
     pub(crate) fn fix(&self) -> Option<&SearchRemedy> {
-        self.next_fixes.as_ref()?;
+        self.next_scenario.as_ref()?;
         self.remedy.as_ref()?.remedy.as_ref()
     }
 
-    /// The commands that a run was given, as the fixes so far change them.
-    pub(crate) fn fixed_commands(&self, session: &Session) -> Vec<TimedCommand> {
-        self.applied.iter().fold(given(session).collect(), |commands: Vec<_>, remedy| remedy.translate(&commands))
+    /// The last fixed failure, without its fix and with it.
+    pub(crate) fn before_and_after(&self) -> Option<&BeforeAndAfter> {
+        self.applied.as_ref()?.runs.as_ref()
     }
 
     /// Begins the next round, or does so once the remedy is known.
     pub(crate) fn apply_fix(&mut self) {
         self.wants_fix = self.remedy.is_none();
-        let Some(remedy) = self.fix().cloned() else { return };
-        let settings = self.next_fixes.take().unwrap_or_default();
+        let Some((remedy, failure)) = self.fix().cloned().zip(self.found().cloned()) else { return };
+        let Some(scenario) = self.next_scenario.take() else { return };
         let old = &self.session;
-        let scenario = match with_settings(old.scenario(), &settings) {
-            Ok(scenario) => Arc::new(scenario),
-            Err(error) => return self.fail(&error),
-        };
         let commands = remedy.translate(&given(old).collect::<Vec<_>>());
         let opening = Opening::like_until(&scenario, old.seed(), commands, old.now().since(old.start()));
-        self.fixes.retain(|old| settings.iter().all(|new| new.key != old.key));
-        self.fixes.extend(settings);
-        self.fixed = self.found().cloned();
-        self.rerun = None;
+        self.commands = remedy.translate(&self.commands);
         self.change = Some(remedy.instruction().to_owned());
-        self.applied.push(remedy);
+        self.applied = Some(AppliedFix { remedy, failure, runs: None, sentences: String::new() });
         self.work = Some(Work::Opening(Box::new(opening)));
+        self.audited = None;
         self.result = None;
         self.remedy = None;
+    }
+
+    /// Repeats the failure in the fixed design, and begins its round.
+    fn end_opening(&mut self, session: Session) {
+        self.session = session;
+        self.start();
+        let Some(fix) = &mut self.applied else { return };
+        fix.runs = rerun::of(&fix.failure, &fix.remedy);
+        let instruction = fix.remedy.instruction().to_owned();
+        let is_loss_gone = fix.runs.as_ref().is_some_and(|runs| runs.is_loss_gone);
+        let outcome = if is_loss_gone { "The same faults now lose no acknowledged write." } else { "" };
+        let cost = match &self.rounds[..] {
+            [.., before, after] => after.cost.since(&before.cost),
+            _ => String::new(),
+        };
+        let sentences = [instruction.as_str(), outcome, cost.as_str()];
+        fix.sentences = sentences.into_iter().filter(|one| !one.is_empty()).collect::<Vec<_>>().join(" ");
+        self.to_adopt = Some(FixedRun { session: self.session.clone(), instruction, commands: self.commands.clone() });
     }
 
     fn conclude(&mut self, remedies: &RemedySearch, is_complete: bool) {
@@ -226,22 +290,26 @@ impl Game {
             _ => remedies.sentence(),
         };
         self.remedy = Some(RemedyResult { sentence, remedy: remedies.remedy().cloned() });
-        self.next_fixes = match remedies.remedy() {
-            Some(remedy) if !remedy.settings.is_empty() => Some(remedy.settings.clone()),
-            Some(remedy) if self.is_simple_view && self.translates_commands(remedy) => {
-                remedy.settings_with_translation()
-            }
-            _ => None,
-        };
+        self.next_scenario = remedies.remedy().and_then(|remedy| self.scenario_with(remedy)).map(Arc::new);
         if self.wants_fix {
             self.apply_fix();
         }
     }
 
-    /// Whether a remedy changes a command of the visitor's. Those of the script can't be changed.
-    fn translates_commands(&self, remedy: &SearchRemedy) -> bool {
+    /// The weak setting may come from the scenario, from its script, or from a command of the user's.
+    fn scenario_with(&self, remedy: &SearchRemedy) -> Option<Scenario> {
+        let scenario = self.session.scenario();
+        if remedy.translate(&scenario.plan) != scenario.plan
+            && let Some(fixed) = remedy.applied_to(scenario)
+        {
+            return Some(fixed);
+        }
         let commands: Vec<TimedCommand> = given(&self.session).collect();
-        self.form.is_from_now && remedy.translate(&commands) != commands
+        let changes_commands = self.form.is_from_now && remedy.translate(&commands) != commands;
+        if remedy.settings.is_empty() && !changes_commands {
+            return None;
+        }
+        with_settings(scenario, &rerun::overrides(remedy)?).ok()
     }
 
     fn fail(&mut self, error: &dyn std::fmt::Display) {
@@ -250,34 +318,47 @@ impl Game {
 
     /// Works while `has_time` returns true.
     pub(crate) fn step(&mut self, has_time: impl FnMut() -> bool) {
-        match self.work.take() {
-            None => {}
-            Some(Work::Opening(mut opening)) => match opening.go_on(has_time) {
-                Ok(None) => self.work = Some(Work::Opening(opening)),
-                Ok(Some(opened)) => {
-                    self.session = opened.session;
-                    self.start();
-                }
-                Err(error) => self.fail(&error),
+        let Some(mut work) = self.work.take() else { return };
+        let progress = match &mut work {
+            Work::Opening(opening) => match opening.go_on(has_time) {
+                Ok(None) => Some(self.progress),
+                Ok(Some(opened)) => return self.end_opening(opened.session),
+                Err(error) => return self.fail(&error),
             },
-            Some(Work::Search(mut search)) => match search.go_on(has_time) {
-                Some(progress) => {
-                    self.progress = progress;
-                    self.work = Some(Work::Search(search));
-                }
-                None => self.end_search(&search),
-            },
-            Some(Work::Remedy(mut remedies)) => match remedies.go_on(has_time) {
-                Some(progress) => {
-                    self.progress = progress;
-                    self.work = Some(Work::Remedy(remedies));
-                }
-                None => self.conclude(&remedies, true),
-            },
+            Work::Singles(audit) | Work::Pairs(audit) => audit.go_on(has_time),
+            Work::Search(search) => search.go_on(has_time),
+            Work::Remedy(remedies) => remedies.go_on(has_time),
+        };
+        match (progress, work) {
+            (Some(progress), work) => {
+                self.progress = progress;
+                self.work = Some(work);
+            }
+            (None, Work::Opening(_)) => {}
+            (None, Work::Singles(audit)) => self.end_singles(audit),
+            (None, Work::Pairs(audit)) => self.audited = Some(Audited::new(audit, true)),
+            (None, Work::Search(search)) => self.end_search(search),
+            (None, Work::Remedy(remedies)) => self.conclude(&remedies, true),
         }
     }
 
-    fn end_search(&mut self, search: &Search) {
+    /// A search stops at its first failure. If the audit has seen a loss, a milder failure waits for a second search.
+    fn end_search(&mut self, search: Box<Search>) {
+        let result = search.result().ok().flatten();
+        let goal = result.and_then(|result| result.counterexample).map(|found| found.goal);
+        let may_lose = self.form.settings.goals.contains(&SearchGoal::LostWrite)
+            && self.audited.as_ref().is_some_and(Audited::has_loss);
+        match (goal, self.milder.take()) {
+            (None, Some(milder)) => self.show(&milder),
+            (Some(goal), None) if goal != SearchGoal::LostWrite && may_lose => {
+                self.milder = Some(search);
+                self.search(&[SearchGoal::LostWrite]);
+            }
+            _ => self.show(&search),
+        }
+    }
+
+    fn show(&mut self, search: &Search) {
         match search.result() {
             Ok(result) => self.result = result.map(Ok),
             Err(error) => self.fail(&error),
@@ -285,10 +366,8 @@ impl Game {
         if let Some((round, Ok(result))) = self.rounds.last_mut().zip(self.result.as_ref()) {
             round.result = verdict::sentence(result);
         }
-        self.rerun = self.fixed.as_ref().and_then(|fixed| rerun::of(fixed, &self.fixes, self.applied.last()?));
-        let remedies = search
-            .remedies()
-            .map(|all| if self.is_simple_view { all.keeping_one_group().confirming_briefly() } else { all });
+        let remedies = search.remedies().map(RemedySearch::confirming_briefly);
+        let remedies = remedies.map(|all| if self.place == Place::Story { all.keeping_one_group() } else { all });
         self.work = remedies.map(|remedies| Work::Remedy(Box::new(remedies)));
     }
 }

@@ -6,7 +6,8 @@ pub(crate) mod form;
 pub(crate) mod game;
 pub(crate) mod replay;
 pub(crate) mod report;
-mod rerun;
+pub(crate) mod rerun;
+pub(crate) mod singles;
 #[cfg(test)]
 mod tests;
 pub(crate) mod verdict;

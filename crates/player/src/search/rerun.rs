@@ -1,4 +1,4 @@
-//! The story of a fixed design that meets the faults which broke it before.
+//! A fixed design that meets the faults which broke it before.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -19,12 +19,20 @@ const SETTLING: Span = Span::from_millis(3_000);
 /// Longer contents are written as their size, as in the scenario that the search wrote.
 const TEXT_LIMIT_BYTES: u64 = 200;
 
-/// None unless it was about a lost write, and this run loses none.
-pub(crate) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchRemedy) -> Option<Arc<Scenario>> {
-    if found.goal != SearchGoal::LostWrite {
-        return None;
-    }
-    let mut fixed = with_settings(&found.scenario, fixes).ok()?;
+/// One failure of a search, without its fix and with it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct BeforeAndAfter {
+    /// The run that fails.
+    pub before: Arc<Scenario>,
+    /// The same requests and faults with the fix.
+    pub after: Arc<Scenario>,
+    /// Whether the first run loses a write, and the second loses none. Only then is the second one a story.
+    pub(crate) is_loss_gone: bool,
+}
+
+/// None if the fixed run can't be written as a scenario.
+pub(super) fn of(found: &Counterexample, remedy: &SearchRemedy) -> Option<BeforeAndAfter> {
+    let mut fixed = with_settings(&found.scenario, &overrides(remedy)?).ok()?;
     fixed.plan = remedy.translate(&fixed.plan);
     let fixed = Arc::new(fixed);
     let until = fixed.until + SETTLING;
@@ -32,7 +40,8 @@ pub(crate) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchReme
     let start = run.session().start();
     let plan = fixed.plan.iter().map(|timed| TimedCommand { at: start + timed.at.since(Time::ZERO), ..timed.clone() });
     let head = "title = \"The same faults, with the fixes\"\n";
-    let mut text = run.session().script(plan.collect(), until, head, TEXT_LIMIT_BYTES);
+    let plain = run.session().script(plan.collect(), until, head, TEXT_LIMIT_BYTES);
+    let mut text = plain.clone();
     let mut step = |at: Span, caption: &str| {
         let _ = write!(text, "\n[[step]]\ntime = \"{}\"\ntext = {}\n", exact_span(at), toml_string(caption));
     };
@@ -49,10 +58,17 @@ pub(crate) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchReme
     run.seek(start + until);
     step(until, &format!("**No acknowledged write is lost this time.** {}", run.caption().text()));
     // A fault that was refused, as one of a server that is down already, would make the comparison unfair.
-    let has_survived = run.session().refused() == refused_before_faults(&fixed)
+    let is_loss_gone = found.goal == SearchGoal::LostWrite
+        && run.session().refused() == refused_before_faults(&fixed)
         && run.view().ledger.rows.iter().all(|row| row.verdict != Verdict::LostAcknowledged);
     let name = format!("{}{RERUN}.toml", fixed.slug);
-    if has_survived { Scenario::parse(&name, &text).ok().map(Arc::new) } else { None }
+    let after = Scenario::parse(&name, if is_loss_gone { &text } else { &plain }).ok()?;
+    Some(BeforeAndAfter { before: Arc::clone(&found.scenario), after: Arc::new(after), is_loss_gone })
+}
+
+/// The overrides that make a remedy's changes, once the run's commands are translated too.
+pub(super) fn overrides(remedy: &SearchRemedy) -> Option<Vec<Override>> {
+    if remedy.settings.is_empty() { remedy.settings_with_translation() } else { Some(remedy.settings.clone()) }
 }
 
 /// A fix may make the cluster refuse a command of the visitor's that left another file with too few copies.

@@ -6,7 +6,7 @@ use replicarium_engine::replication::CopyCount;
 use replicarium_engine::sim::{Content, ServerId, Span};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, Placement};
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Scenario, command_from_text};
 use replicarium_session::Session;
 use replicarium_stage::scene::Topology;
 
@@ -16,6 +16,7 @@ use super::game::Game;
 use super::*;
 use crate::action::Action;
 use crate::run::Run;
+use crate::searched::Place;
 use crate::walkthrough::Walkthrough;
 
 fn finish(game: &mut Game) {
@@ -33,6 +34,14 @@ fn next_failure(game: &mut Game) -> Arc<Scenario> {
 
 fn headline(game: &Game) -> &str {
     &game.rounds.last().unwrap().result
+}
+
+/// The story in which the fixed design meets what broke it.
+#[track_caller]
+fn survived(game: &Game) -> Arc<Scenario> {
+    let runs = game.before_and_after().expect("the failure was repeated");
+    assert!(runs.is_loss_gone);
+    Arc::clone(&runs.after)
 }
 
 /// The captions of a story. Each step must keep the front page's picture and the visitor's file.
@@ -57,7 +66,7 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
     let mut run = Run::new(Session::new(&Arc::new(Scenario::free_play()), 61));
     run.take_over(Action::WriteFile("mine.txt".to_owned(), Content::new(b"My own text"))).unwrap();
     run.take_over(Action::Kill(ServerId(1))).unwrap();
-    let mut game = Game::new(run.session(), true);
+    let mut game = Game::new(run.session(), Place::Story);
     // The fix is asked for before its remedy is known.
     let failure = next_failure(&mut game);
     assert_eq!(headline(&game), "With 1 fault, an acknowledged write to draft.txt would be lost.");
@@ -70,7 +79,7 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
         "In 300 runs, the service always came back, and no acknowledged write was lost with at most one disk destroyed. \
          An acknowledged write to notes.txt may be on just 2 disks, and destroying those loses it."
     );
-    let steps = captions(game.rerun.as_ref().expect("the design survives what broke it"));
+    let steps = captions(&survived(&game));
     assert!(steps[1].starts_with("S1 is gone.") && steps.last().unwrap().starts_with("No acknowledged write is lost"));
     let before = &game.rounds[0].cost;
     let after = &game.rounds[1].cost;
@@ -98,7 +107,7 @@ fn write(file: &str, placement: Placement) -> Command {
 
 /// A game with few schedules, once its first round has ended.
 fn short_game(session: &Session) -> Game {
-    let mut game = Game::new(session, true);
+    let mut game = Game::new(session, Place::Story);
     game.form.apply(Change::Schedules(10));
     game.raise_level(1, "one");
     finish(&mut game);
@@ -142,14 +151,14 @@ fn the_game_keeps_the_visitors_copies_and_deletions_and_a_fix_changes_them() {
         finish(&mut game);
         assert!(headline(&game).contains("no acknowledged write was lost"), "{}", headline(&game));
         assert_eq!(game.rounds.last().unwrap().cost.copies, "3");
-        assert!(game.rerun.is_some(), "{file}");
-        assert_ne!(game.fixed_commands(&session)[1].command, command);
+        survived(&game);
+        assert_ne!(game.to_adopt.unwrap().commands[1].command, command);
     }
 }
 
 #[test]
 fn too_few_faults_for_a_possible_loss_give_no_reassurance() {
-    let mut game = Game::new(&Session::new(Scenario::by_slug("updates-and-acks").unwrap(), 61), true);
+    let mut game = Game::new(&Session::new(Scenario::by_slug("updates-and-acks").unwrap(), 61), Place::Story);
     game.form.apply(Change::Faults(1));
     game.form.apply(Change::Schedules(10));
     game.raise_level(1, "one");
@@ -173,7 +182,7 @@ fn a_design_that_waits_for_more_servers_refuses_writes_sooner() {
 
 #[test]
 fn where_nothing_helps_the_reason_is_given() {
-    let mut game = Game::new(&Session::new(Scenario::by_slug("sites-lost-update").unwrap(), 61), true);
+    let mut game = Game::new(&Session::new(Scenario::by_slug("sites-lost-update").unwrap(), 61), Place::Story);
     finish(&mut game);
     while game.fix().is_some() {
         game.apply_fix();
@@ -184,10 +193,68 @@ fn where_nothing_helps_the_reason_is_given() {
 
 #[test]
 fn a_stopped_search_gives_no_verdict_and_offers_no_level() {
-    let mut game = Game::new(&Session::new(Scenario::by_slug("raft-election").unwrap(), 61), true);
+    let mut game = Game::new(&Session::new(Scenario::by_slug("raft-election").unwrap(), 61), Place::Story);
     (0..200).for_each(|_| game.step(|| false));
     game.toggle();
     finish(&mut game);
     assert!(headline(&game).starts_with("The search was stopped after"), "{}", headline(&game));
     assert_eq!(verdict::next_level(&game.result.unwrap().unwrap()), None);
+}
+
+fn cluster(more: &str) -> Session {
+    let text = format!("version = 2\nfiles = [{{ name = \"a.txt\", text = \"one\" }}]\n{more}");
+    let mut session = Session::new(&Arc::new(Scenario::parse("mine.toml", &text).unwrap()), 61);
+    give(&mut session, []);
+    session
+}
+
+#[test]
+fn one_press_applies_the_fix_wherever_the_weak_setting_comes_from() {
+    let mut commanded = cluster("");
+    give(&mut commanded, [command_from_text("policy = { acks = \"none\" }", 0).unwrap()]);
+    let scripted = cluster("at = [{ time = \"1 s\", policy = { acks = \"none\" } }]");
+    for session in [cluster("protocol.acks = \"none\""), commanded, scripted] {
+        let mut game = Game::new(&session, Place::Lab);
+        game.form.apply(Change::Schedules(100));
+        finish(&mut game);
+        let singles = game.audited.as_ref().unwrap().with_faults(1);
+        assert!(singles[0].sentence.contains("killing S1 loses"), "{}", singles[0].sentence);
+        let found = game.found().unwrap();
+        assert_eq!((found.faults, &found.fault_labels[..]), (1, &["kill S1".to_owned()][..]));
+        assert!(game.fix().is_some(), "{}", session.scenario().source);
+
+        game.apply_fix();
+        finish(&mut game);
+        let fixed = game.to_adopt.take().unwrap().session;
+        assert_eq!(fixed.settings().policy.value("acks").unwrap().to_string(), "1");
+        assert_eq!(fixed.now().since(fixed.start()), session.now().since(session.start()));
+        let sentences = &game.applied.as_ref().unwrap().sentences;
+        assert!(sentences.contains("now lose no acknowledged write. A write takes"), "{sentences}");
+        survived(&game);
+    }
+}
+
+#[test]
+fn an_exercise_gets_the_audit_and_no_fix() {
+    let mut game = Game::new(&cluster("protocol.acks = \"none\""), Place::Exercise);
+    finish(&mut game);
+    assert!(game.audited.as_ref().unwrap().with_faults(2).is_empty());
+    game.try_pairs();
+    finish(&mut game);
+    assert!(!game.audited.as_ref().unwrap().with_faults(2).is_empty());
+    assert!(game.result.is_none() && game.fix().is_none());
+}
+
+#[test]
+fn a_story_tells_the_retries_of_a_request_once() {
+    let client = "clients = [{ attempts = 20, time_out = \"5 s\", attempt_time_out = \"50 ms\" }]";
+    let mut session = cluster(client);
+    let from = session.now();
+    give(&mut session, [Command::Kill { server: ServerId(1) }, write("a.txt", Placement::EveryServer)]);
+    let retries = session.metrics().writes.retries;
+    assert!(retries > 1);
+    let story = session.retold((from, session.now()), "The end.").unwrap();
+    let text = &story.scenario().source;
+    assert_eq!(text.matches("got no ack").count(), 1, "{text}");
+    assert!(text.contains(&format!("It retries {retries} times in all.")), "{text}");
 }

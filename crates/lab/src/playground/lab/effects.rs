@@ -59,10 +59,6 @@ impl Lab {
                 out.send(Act::SpaceTime(SpaceTimeAct::Show(view)));
                 out.send(Act::Playback(PlaybackAct::SetSpeed(self.story.initial_speed())));
             }
-            Effect::ShowAudit => {
-                self.sidebar.set_folded(false);
-                out.send(Act::ShowTab(crate::act::Tab::Audit));
-            }
             Effect::ShowFirstStep => {
                 if let Some(first) = steps::first_moment(session) {
                     out.push(Effect::SendAsUser(Act::Playback(PlaybackAct::ShowStep(first))));
@@ -105,7 +101,6 @@ impl Lab {
         self.monitor.reset(session, self.runs.known_track());
         self.story.reset(session, out);
         self.dialogs.run_replaced();
-        self.analyses.forget_audit();
         self.cluster.close_menu();
         self.sidebar.inspect(None);
         self.engine_notice.refresh(session, self.course.submission());

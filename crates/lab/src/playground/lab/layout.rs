@@ -6,7 +6,6 @@ use yew::prelude::*;
 use super::Lab;
 use crate::act::Dialog;
 use crate::act::spacetime::View;
-use crate::analyses::audit;
 use crate::browser::theme;
 use crate::card::steps;
 use crate::compare::state::ComparisonState;
@@ -21,7 +20,9 @@ use crate::{compare, dialogs, export, names, saved_runs};
 
 impl Lab {
     pub(crate) fn title(&self) -> String {
-        self.course.title().unwrap_or_else(|| format!("{} · Lab", self.runs.session().scenario().title()))
+        let run = || self.runs.session().scenario().title().to_owned();
+        let name = self.comparison.current().map_or_else(run, ComparisonState::title);
+        self.course.title().unwrap_or_else(|| format!("{name} · Lab"))
     }
 
     /// Draws the messages in flight.
@@ -80,7 +81,7 @@ impl Lab {
                     if self.policy.is_editor_open() {
                         { self.policy.view_editor(session, locks.allowed(), act) }
                     } else {
-                        { self.sidebar.view(session, &self.monitor, &self.diagram, self.analyses.audit_report(session), locks.clone(), act) }
+                        { self.sidebar.view(session, &self.monitor, &self.diagram, !self.has_search_above_table(), locks.clone(), act) }
                     }
                 </main>
                 { self.playback.view(&self.runs, &self.monitor, self.diagram.time_ranges(), act) }
@@ -129,12 +130,17 @@ impl Lab {
         }
     }
 
+    /// Elsewhere, the sidebar has that button.
+    fn has_search_above_table(&self) -> bool {
+        self.current_view() == View::Table && !self.course.is_open()
+    }
+
     fn view_bar(&self) -> Html {
         let snapshot = self.monitor.snapshot();
         let view = self.current_view();
         let status = if view == View::Table {
             let toggle = self.sidebar.view_toggle(!self.monitor.violations().is_empty(), &self.act);
-            html! { <>{ self.story.view_design(snapshot) }if !self.course.is_open() { { audit::button(&self.act) }{ toggle } }</> }
+            html! { <>{ self.story.view_design(snapshot) }if !self.course.is_open() { { dialogs::search::button(&Locks::default(), &self.act) }{ toggle } }</> }
         } else {
             self.cluster.view_status(self.runs.session(), snapshot, self.playback.can_follow_updates(), &self.act)
         };
@@ -146,8 +152,8 @@ impl Lab {
         let session = comparison.here();
         html! {
             <div class="page comparing" data-testid="comparing">
-                <Header key="header" scenario={session.scenario().clone()} seed={session.seed()} theme={theme::shown()} comparing=true act={act.clone()} />
-                <h1 key="title" class="visually-hidden">{ "Two runs side by side" }</h1>
+                <Header key="header" scenario={session.scenario().clone()} seed={session.seed()} theme={theme::shown()} comparison={comparison.title()} act={act.clone()} />
+                <h1 key="title" class="visually-hidden">{ comparison.title() }</h1>
                 { compare::view::setup(comparison, act) }
                 { compare::view::worlds(comparison, act) }
                 <div key="toasts" class="toasts">{ self.notifications.view_toast(act) }</div>
@@ -202,7 +208,7 @@ impl Lab {
             Dialog::History(source) => html! { <HistoryDialog key="history" source={source.clone()} {act} /> },
             Dialog::Backup(question) => dialogs::backup::draw(question, &act),
             Dialog::Why => self.analyses.view_why(&act),
-            Dialog::Search(searched) => dialogs::search::draw(searched, &act),
+            Dialog::Search(searched) => dialogs::search::draw(searched, &self.course.locks(), &act),
             Dialog::Share { page, host, run, .. } => {
                 dialogs::share::draw(*page, *host, run, export::buttons::draw(*host, &act), &act)
             }

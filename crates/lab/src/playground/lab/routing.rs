@@ -1,6 +1,7 @@
 //! Passes each message to its feature, with the arguments that the feature needs.
 
 use replicarium_engine::world::{Command, Placement};
+use replicarium_player::view::search::Place;
 use replicarium_player::view::share::Host;
 
 use super::Lab;
@@ -74,7 +75,10 @@ impl Lab {
             Act::SavedRuns(act) => self.saved_runs.update(act, &self.runs, dialog, out),
             Act::Import(act) => render = self.importer.update(act, dialog, out),
             Act::Export(act) => render = self.export(act, out),
-            Act::Analysis(act) => self.analyses.update(act, session, is_playing, dialog, out),
+            Act::Analysis(act) => {
+                let place = if self.course.is_open() { Place::Exercise } else { Place::Lab };
+                self.analyses.update(act, session, is_playing, place, dialog, out);
+            }
             Act::Policy(act) => self.policy.update(act, session, out),
             Act::SpaceTime(act) => self.diagram.update(act, session, self.cluster_view(), out),
             Act::Course(act) => self.course.update(act, session, self.policy.unapplied(), out),

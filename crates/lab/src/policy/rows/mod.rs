@@ -40,6 +40,14 @@ pub(crate) struct Setting {
     pub(crate) now: String,
 }
 
+impl Setting {
+    /// The current value, as the editor words it.
+    pub(crate) fn shown(&self) -> String {
+        let choice = self.choices.iter().find(|choice| choice.value == self.now);
+        labels::setting_value(choice.map_or(&self.now, |choice| &choice.label))
+    }
+}
+
 /// A group of related settings.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Section {

@@ -47,7 +47,12 @@ fn an_attack_names_the_lost_contents_changes_nothing_and_fails_after_its_fix() {
         visitor.advice().text,
         "A tested fix: keep 3 copies of draft.txt and refuse a write that fewer than 2 servers can store."
     );
+    assert_eq!(
+        visitor.free_play().cost_beside_offer(),
+        Some("It costs 2 more copies. Writes fail with 2 servers down.")
+    );
     visitor.accept("Fix it and try again");
+    assert_eq!(visitor.free_play().cost_beside_offer(), None);
     assert_eq!(
         (visitor.caption().as_str(), &trial(&visitor).killed[..]),
         ("The same attack now loses nothing.", &[S1][..])

@@ -82,6 +82,7 @@ fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
                 <strong data-testid="suggestion">{ text(&advice.text) }</strong>
                 </p>
             { offer(screen, advice.offer.clone()) }
+            if let Some(cost) = free_play.cost_beside_offer() { <small class="fix-cost" data-testid="fix-cost">{ cost.to_owned() }</small> }
         </div>
     }
 }

@@ -1,57 +1,86 @@
-//! What a search has found, what it has tried, and the rounds so far.
+//! What a search has found, the fix that was applied, and the rounds so far.
 
-use replicarium_session::analysis::SearchResult;
-use replicarium_session::command_label;
+use replicarium_session::analysis::{Counterexample, SearchResult};
 use yew::prelude::*;
 
-use super::{FIX, Input};
+use super::{FIX, Input, button};
 use crate::search::game::{Game, RemedyResult, Round};
 use crate::search::verdict;
 use crate::story::in_plain_words;
 
-fn button(id: &'static str, label: String, is_next: bool, input: Input, send: &Callback<Input>) -> Html {
-    let class = is_next.then_some("next");
-    html! { <button type="button" {class} data-testid={id} onclick={send.reform(move |_| input)}>{ label }</button> }
+/// A host that can't compare two runs plays the second one, if that is a story.
+pub(super) fn applied_fix(game: &Game, can_compare: bool, send: &Callback<Input>) -> Html {
+    let fix = game.applied.as_ref().filter(|fix| !fix.sentences.is_empty());
+    let show = |id, label: &str| button(id, label.to_owned(), game.found().is_none(), Input::ShowFix, send);
+    let action = match game.before_and_after() {
+        Some(_) if can_compare => Some(show("search-compare", "Compare before and after")),
+        Some(runs) if runs.is_loss_gone => Some(show("search-rerun", "Watch the fix at work")),
+        _ => None,
+    };
+    html! {
+        <div class="search-applied" role="status">
+            if let Some(fix) = fix {
+                <p data-testid="search-applied"><b>{ "Fix applied. " }</b>{ fix.sentences.clone() }</p>
+                { action }
+            }
+        </div>
+    }
 }
 
-pub(super) fn draw(result: &SearchResult, game: &Game, send: &Callback<Input>) -> Html {
-    let Some(found) = &result.counterexample else {
-        let watch = |_| button("search-rerun", "Watch the fix at work".to_owned(), true, Input::WatchRerun, send);
-        let level = verdict::next_level(result).map(|(disks, word)| {
-            button(
-                "search-level",
-                format!("Destroy {word} disks"),
-                game.rerun.is_none(),
-                Input::Level(disks, word),
-                send,
-            )
-        });
-        return html! { <><div class="search-actions">{ game.rerun.as_ref().map(watch) }{ level }</div>{ rounds(game, send) }</> };
+pub(super) fn draw(game: &Game, send: &Callback<Input>) -> Html {
+    let (sentence, rest) = match &game.result {
+        None => (String::new(), Html::default()),
+        Some(Err(error)) => (error.clone(), Html::default()),
+        Some(Ok(result)) => {
+            let found = result.counterexample.as_ref();
+            let rest = found.map_or_else(|| next_level(result, send), |found| failure(found, game, send));
+            (verdict::sentence(result), rest)
+        }
     };
-    let faults = found.scenario.plan.iter().filter(|timed| timed.command.is_fault());
-    let faults: Vec<String> = faults.map(|timed| game.session.named(command_label(&timed.command))).collect();
+    html! {
+        <section>
+            <h3>{ if game.found().is_some() { "The worst that a search found" } else { "Sequences of failures" } }</h3>
+            <p class="search-sentence" role="status" data-testid="search-sentence">{ sentence }</p>
+            { rest }
+        </section>
+    }
+}
+
+fn next_level(result: &SearchResult, send: &Callback<Input>) -> Html {
+    let Some((disks, word)) = verdict::next_level(result) else { return Html::default() };
+    let label = format!("Destroy {word} disks");
+    html! { <div class="search-actions">{ button("search-level", label, false, Input::Level(disks, word), send) }</div> }
+}
+
+fn failure(found: &Counterexample, game: &Game, send: &Callback<Input>) -> Html {
     let advice = game.remedy.as_ref().map(|RemedyResult { sentence, remedy }| match remedy {
-        Some(remedy) => html! { <><b>{ "How to prevent it: " }</b>{ remedy.advice.clone() }</> },
+        Some(remedy) if game.fix().is_some() => html! { <><b>{ "A tested fix: " }</b>{ remedy.advice.clone() }</> },
+        Some(remedy) => {
+            html! { <><b>{ "A tested fix, which needs a change to the scenario's file: " }</b>{ remedy.advice.clone() }</> }
+        }
         None => Html::from(sentence.clone()),
     });
     html! {
         <>
-            if !faults.is_empty() { <p data-testid="search-fault-list"><b>{ "The faults: " }</b>{ faults.join("; then ") }{ "." }</p> }
-            <p data-testid="search-why"><b>{ "In that test run: " }</b>{ in_plain_words(&found.why, &game.session.view()) }</p>
-            <div class="search-actions">
-                { button("search-watch", "Watch it".to_owned(), true, Input::Watch, send) }
-                if game.remedy.is_none() || game.fix().is_some() {
-                    <button type="button" data-testid="search-fix" disabled={game.wants_fix} onclick={send.reform(|_| Input::Fix)}>{ FIX }</button>
+            <p>
+                if !found.fault_labels.is_empty() {
+                    <span data-testid="search-fault-list">{ format!("The faults: {}.", found.fault_labels.join("; then ")) }</span>{ " " }
                 }
-            </div>
+                <span data-testid="search-why">{ in_plain_words(&found.why, &game.session.view()) }</span>
+            </p>
             <p role="status" data-testid="search-remedy">{ advice }</p>
-            { rounds(game, send) }
+            <div class="search-actions">
+                if game.remedy.is_none() || game.fix().is_some() {
+                    <button type="button" class="next" data-testid="search-fix" disabled={game.wants_fix} onclick={send.reform(|_| Input::Fix)}>{ FIX }</button>
+                }
+                { button("search-watch", "Watch it".to_owned(), false, Input::Watch, send) }
+            </div>
         </>
     }
 }
 
 /// The last round's result is the panel's headline.
-pub(super) fn rounds(game: &Game, send: &Callback<Input>) -> Html {
+pub(super) fn rounds(game: &Game) -> Html {
     let row = |(number, Round { change, cost, result }): (usize, &Round)| {
         html! {
             <tr>
@@ -69,9 +98,6 @@ pub(super) fn rounds(game: &Game, send: &Callback<Input>) -> Html {
                 <tbody>{ for (1..).zip(&game.rounds).map(row) }</tbody>
             </table>
             <p class="note">{ "The last column crashes a file's servers in order, the primary first. In another order, writes may survive more crashes." }</p>
-            if !game.applied.is_empty() {
-                <div class="search-actions">{ button("search-adopt", "Rerun with these fixes".to_owned(), false, Input::Adopt, send) }</div>
-            }
         </>
     }
 }

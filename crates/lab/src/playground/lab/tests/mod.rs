@@ -1,5 +1,6 @@
 //! Drives the whole lab by its messages, without a browser.
 
+mod compare;
 mod course;
 mod driver;
 mod new_cluster;

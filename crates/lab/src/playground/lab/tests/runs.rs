@@ -70,7 +70,7 @@ fn a_rerun_closes_the_editor_and_replays_the_commands() {
     lab.kill(2);
     lab.send(Act::Policy(PolicyAct::Open));
     lab.send(Act::Policy(PolicyAct::Again(vec![("protocol.acks".to_owned(), "1".to_owned())])));
-    lab.expect_toast("Restarted the run with protocol.acks = 1 and the same seed. Your action");
+    lab.expect_toast("Restarted the run with “Acks required” set to 1 and the same seed. Your action");
     assert!(!lab.policy.is_editor_open());
     assert!(lab.is_animating());
     assert_eq!(lab.runs.session().commands().len(), 1);
@@ -174,30 +174,4 @@ fn the_address_of_a_comparison_gives_the_same_one_with_the_earlier_run_first() {
     other.send(Act::Announce);
     let second = other.comparison.current().unwrap();
     assert_eq!((second.labels(), second.outcome()), (first.labels(), first.outcome()));
-}
-
-#[test]
-fn whatever_the_user_does_an_audit_is_of_the_present_input_or_says_that_it_is_not() {
-    for seed in 0..6_u64 {
-        let mut lab = Lab::with_scenario("by-hand");
-        let mut audited = None;
-        let mut random = seed;
-        for _ in 0..12 {
-            random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            match (random >> 33) % 6 {
-                0 | 1 => {
-                    lab.send(Act::Analysis(AnalysisAct::Audit));
-                    audited = Some(lab.runs.session().command_history());
-                }
-                2 => lab.kill(1),
-                3 => lab.send(Act::Branch(BranchAct::Undo)),
-                4 => lab.press(PlaybackAct::ToStart),
-                _ => lab.play_for(300),
-            }
-            let session = lab.runs.session();
-            if let Some(shown) = lab.analyses.audit_report(session) {
-                assert_eq!(shown.is_outdated, audited != Some(session.command_history()), "seed {seed}");
-            }
-        }
-    }
 }

@@ -102,8 +102,12 @@ impl StepControls<'_> {
     }
 
     fn fix(&self) -> Option<Html> {
-        let onclick = self.screen.sends(SearchMessage::Fix);
-        let label = if is_rerun(self.scenario) { "Back to the result" } else { FIX };
+        let (label, message) = if is_rerun(self.scenario) {
+            ("Back to the result", SearchMessage::Resume)
+        } else {
+            (FIX, SearchMessage::Fix)
+        };
+        let onclick = self.screen.sends(message);
         (self.is_failure && self.story.is_over() && !self.screen.player.playback().is_playing).then(|| {
             html! { <button type="button" class="next offer" data-testid="fix" {onclick}><span>{ label }</span></button> }
         })

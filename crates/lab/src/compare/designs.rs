@@ -1,0 +1,94 @@
+//! How the designs of two runs differ, in the words of the settings' editor.
+//!
+//! It reads the settings that are in effect, so it doesn't matter whether they came from a scenario or a command.
+
+use replicarium_engine::sim::{Span, ZoneId};
+use replicarium_engine::world::Command;
+use replicarium_session::{Session, command_label};
+
+use crate::design::Software;
+use crate::labels;
+use crate::policy::rows::{self, Setting};
+
+/// The most differences in the name of a design.
+const NAMED_LIMIT: usize = 2;
+
+pub(super) struct Difference {
+    /// What differs, in lower case.
+    pub(super) subject: String,
+    /// How each run is named after it.
+    names: [String; 2],
+}
+
+impl Difference {
+    fn new(label: &str, values: [String; 2]) -> Self {
+        Self { subject: labels::uncapitalised(label), names: values.map(|value| format!("{label}: {value}")) }
+    }
+}
+
+/// The differences, the most basic first.
+pub(super) fn differences(runs: [&Session; 2]) -> Vec<Difference> {
+    let software = runs.map(|run| Software::of(run.scenario()));
+    let zones = runs.map(|run| run.view().servers.iter().map(|server| server.zone).collect::<Vec<ZoneId>>());
+    let names = [software[0].summary(&zones[0]), software[1].summary(&zones[1])];
+    // Different protocols always have different settings.
+    if software[0] != software[1] {
+        return vec![Difference { subject: "protocol".to_owned(), names }];
+    }
+    let mut all = Vec::new();
+    if names[0] != names[1] {
+        all.push(Difference { subject: "servers".to_owned(), names });
+    }
+    let [of_a, of_b] = runs.map(settings);
+    let copies = copies(runs);
+    for a in of_a.iter().filter(|setting| setting.key != rows::ZONES) {
+        let Some(b) = of_b.iter().find(|b| b.key == a.key && b.label == a.label && b.now != a.now) else { continue };
+        let label = labels::entry_setting_name(runs[0].scenario(), &a.key)
+            .map_or_else(|| a.label.clone(), |name| labels::sentence(&name).trim_end_matches('.').to_owned());
+        let difference = Difference::new(&label, [a.shown(), b.shown()]);
+        if copies.iter().all(|known| known.subject != difference.subject) {
+            all.push(difference);
+        }
+    }
+    all.extend(copies);
+    all
+}
+
+fn settings(run: &Session) -> Vec<Setting> {
+    rows::sections(run.settings(), run.scenario()).into_iter().flat_map(|section| section.settings).collect()
+}
+
+/// The files that should have other numbers of copies.
+fn copies([a, b]: [&Session; 2]) -> Vec<Difference> {
+    let differs = |file| {
+        let name = a.file_name(file);
+        let in_b = b.world().files().find(|other| b.file_name(*other) == name)?;
+        let wanted = [a.describe(file)?.wanted?, b.describe(in_b)?.wanted?];
+        let names = wanted.map(|copies| format!("{name}: {copies}"));
+        (wanted[0] != wanted[1]).then(|| Difference { subject: format!("copies of {name}"), names })
+    };
+    a.world().files().take(FILES_LIMIT).filter_map(differs).collect()
+}
+
+/// The most files whose copies are compared.
+const FILES_LIMIT: usize = 100;
+
+/// A name for each run. None if the designs are the same.
+pub(super) fn names(differences: &[Difference]) -> Option<[String; 2]> {
+    let named = &differences[..differences.len().min(NAMED_LIMIT)];
+    let name = |side: usize| named.iter().map(|one| one.names[side].as_str()).collect::<Vec<_>>().join(" · ");
+    (!named.is_empty()).then(|| [name(0), name(1)])
+}
+
+/// Whether a command changes the servers or the settings of a cluster.
+pub(super) fn changes_cluster(command: &Command) -> bool {
+    matches!(command, Command::SetPolicy { .. } | Command::AddServer { .. } | Command::RemoveServer { .. })
+}
+
+/// The requests and faults that a run has met so far.
+pub(super) fn actions(run: &Session) -> Vec<(Span, String)> {
+    let history = run.command_history().into_iter();
+    let actions =
+        history.filter(|timed| !changes_cluster(&timed.command) && !matches!(timed.command, Command::SetCopies { .. }));
+    actions.map(|timed| (timed.at.since(run.start()), command_label(&timed.command))).collect()
+}

@@ -1,0 +1,148 @@
+//! What a comparison compares, how it names that, and where it opens.
+
+use std::sync::Arc;
+
+use replicarium_engine::sim::Content;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Mood, Side};
+
+use crate::act::compare::{Cluster, Move, Pick};
+use crate::act::{Act, AnalysisAct, Dialog, PolicyAct};
+use crate::compare::state::ComparisonState;
+use crate::design::{self, Design, Software};
+use crate::playground::lab::Lab;
+
+fn new_cluster(keyword: &str, servers: usize) -> Lab {
+    let design = Design { software: Software::from_keyword(keyword).unwrap(), servers, zones: 3 };
+    let mut lab = Lab::with_session(Session::new(&Arc::new(design.scenario("").unwrap()), 61));
+    lab.play_for(1_000);
+    lab
+}
+
+fn acks(value: &str) -> Vec<(String, String)> {
+    vec![("protocol.acks".to_owned(), value.to_owned())]
+}
+
+/// A cluster that *Apply now* has made asynchronous, and whose primary is killed just after it has acknowledged a write.
+fn with_a_loss() -> Lab {
+    let mut lab = new_cluster("primary-replica", 3);
+    lab.send(Act::Policy(PolicyAct::Now(acks("\"none\""))));
+    for (count, wait_ms) in [(1, 1_000), (2, 0)] {
+        for _ in 0..count {
+            lab.send(Act::Store("orders.txt".to_owned(), Content::new(b"paid")));
+        }
+        lab.play_for(wait_ms);
+    }
+    let session = lab.runs.session_mut();
+    while session.metrics().writes.ok < 3 {
+        session.advance(session.now() + replicarium_engine::sim::Span::from_micros(200));
+    }
+    lab.send(Act::Apply(replicarium_engine::world::Command::Kill { server: replicarium_engine::sim::ServerId(1) }));
+    lab.play_for(2_000);
+    lab
+}
+
+fn comparison(lab: &Lab) -> &ComparisonState {
+    lab.comparison.current().filter(|state| state.is_ready()).expect("the comparison is ready")
+}
+
+fn summary(lab: &Lab) -> String {
+    comparison(lab).outcome().unwrap().0
+}
+
+/// The same comparison in another browser.
+fn shared(lab: &Lab) -> Lab {
+    let mut other = Lab::with_scenario("at-work");
+    other.visit(&comparison(lab).address().unwrap().fragment());
+    other.send(Act::Announce);
+    other
+}
+
+fn with_a_fix() -> Lab {
+    let mut lab = with_a_loss();
+    lab.send(Act::Policy(PolicyAct::Again(acks("1"))));
+    lab.send(Act::Compare(Move::Open));
+    lab
+}
+
+#[test]
+fn it_opens_at_the_loss_and_names_the_designs_and_the_failover() {
+    let lab = with_a_fix();
+    for lab in [&shared(&lab), &lab] {
+        assert_eq!(comparison(lab).labels(), ["Acks required: none", "Acks required: 1"]);
+        assert_eq!(lab.title(), "Acks required: none vs. 1 · Lab");
+        assert_eq!(comparison(lab).situation(Side::A).mood, Mood::Bad);
+        assert!(summary(lab).contains("waited for a failover"), "{}", summary(lab));
+    }
+}
+
+#[test]
+fn another_protocol_meets_the_writes_and_faults_of_a_shared_run() {
+    let mut lab = shared(&with_a_fix());
+    lab.send(Act::Compare(Move::Pick(Side::B, Pick::Setting("protocol.name = raft".to_owned()))));
+    assert_eq!(comparison(&lab).labels()[1], "Raft on 3 servers in 3 zones");
+    assert_same_actions(&lab);
+}
+
+#[track_caller]
+fn assert_same_actions(lab: &Lab) {
+    let [b, a] = Side::BOTH.map(|side| comparison(lab).opposite(side));
+    let faults = |run: &Session| run.command_history().iter().filter(|timed| timed.command.is_fault()).count();
+    assert_eq!((faults(b), b.metrics().writes.started), (faults(a), a.metrics().writes.started), "{}", summary(lab));
+    assert_eq!(comparison(lab).skipped(Side::B), 0);
+}
+
+#[test]
+fn any_saved_cluster_meets_the_writes_and_faults_of_the_other_run() {
+    let mut lab = with_a_fix();
+    for software in Software::protocols().chain(Software::databases()) {
+        let saved = new_cluster(software.keyword(), 5.clamp(*software.servers().start(), *software.servers().end()));
+        let bytes = saved.runs.branches().to_bytes();
+        lab.send(Act::Compare(Move::SavedRead(Side::B, design::entry_title(saved.runs.session()), Ok(bytes))));
+        assert!(comparison(&lab).labels()[1].starts_with(&software.title()), "{:?}", comparison(&lab).labels());
+        assert_same_actions(&lab);
+    }
+}
+
+#[test]
+fn the_cluster_of_an_example_meets_a_script() {
+    let mut lab = Lab::with_scenario("split-brain");
+    lab.send(Act::Compare(Move::Open));
+    let scenario = Arc::clone(Scenario::by_slug("raft-election").unwrap());
+    lab.send(Act::Compare(Move::Pick(
+        Side::B,
+        Pick::Cluster(Cluster { name: String::new(), scenario, changes: Vec::new() }),
+    )));
+    assert!(comparison(&lab).labels()[1].starts_with("Raft"));
+    assert_same_actions(&lab);
+}
+
+#[test]
+fn the_first_comparison_of_the_lab_has_the_same_faults_on_both_sides() {
+    let mut lab = Lab::with_scenario("at-work");
+    lab.send(Act::Compare(Move::Open));
+    let [b, a] = Side::BOTH.map(|side| comparison(&lab).opposite(side).scenario().plan.clone());
+    assert_eq!(a, b);
+}
+
+#[test]
+fn a_watched_find_leads_back_to_its_search() {
+    let mut lab = Lab::with_scenario("ack-none");
+    lab.send(Act::Analysis(AnalysisAct::TryToBreak));
+    let search = lab.dialogs.current().cloned();
+    assert!(matches!(search, Some(Dialog::Search(_))));
+    lab.send(Act::Analysis(AnalysisAct::Watch(Arc::clone(Scenario::by_slug("split-brain").unwrap()))));
+    assert_eq!(lab.dialogs.current(), None);
+    lab.press_toast_button();
+    assert_eq!(lab.dialogs.current(), search.as_ref());
+    lab.send(Act::CloseDialog);
+    lab.kill(2);
+    lab.send(Act::Analysis(AnalysisAct::TryToBreak));
+    assert_ne!(lab.dialogs.current(), search.as_ref());
+}
+
+#[test]
+fn saved_runs_with_the_same_files_differ_by_their_last_action() {
+    assert!(design::entry_title(with_a_loss().runs.session()).ends_with("with orders.txt (last action: kill S1)"));
+}
