@@ -408,6 +408,23 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   }
 }
 
+/** A demo's steps as pictures. Only the Share dialog uses it, through `frame.js`. */
+class Handout extends (globalThis.HTMLElement ?? Object) {
+  async connectedCallback() {
+    const root = Object.assign(document.createElement("div"), { className: "root" });
+    const status = Object.assign(document.createElement("p"), { textContent: "Loading…", role: "status" });
+    this.attachShadow({ mode: "open" }).append(status, root);
+    const program = await (loading ??= download()).catch(() => undefined);
+    const link = this.getAttribute("link") ?? "";
+    if (await program?.mountHandout(root, link, this.hasAttribute("table"), this.hasAttribute("dark"))) {
+      status.remove();
+    } else {
+      status.textContent = NOT_LOADED;
+    }
+  }
+}
+
 if (globalThis.customElements && !customElements.get(NAME)) {
   customElements.define(NAME, ReplicariumFigure);
+  customElements.define("replicarium-handout", Handout);
 }

@@ -59,8 +59,22 @@ function followPosition(figure) {
   });
 }
 
+/** @param {URLSearchParams} all */
+function showHandout(all) {
+  const theme = all.get("theme");
+  const handout = document.createElement("replicarium-handout");
+  handout.setAttribute("link", all.get("link") ?? "");
+  handout.toggleAttribute("table", all.has("table"));
+  handout.toggleAttribute("dark", theme === "dark" || (theme !== "light" && matchMedia("(prefers-color-scheme: dark)").matches));
+  document.body.replaceChildren(handout);
+}
+
 /** @returns {void} */
 function show() {
+  if (parameters().has("handout")) {
+    showHandout(parameters());
+    return;
+  }
   position = history.state;
   if (position) {
     history.replaceState(null, "");

@@ -10,6 +10,8 @@ export function loadStories(): Promise<boolean>;
 
 export function loadReader(): Promise<boolean>;
 
+export function mountHandout(root: Element, link: string, table: boolean, isDark: boolean): Promise<boolean>;
+
 export class Figure {
   /** Throws a sentence if an attribute or the scenario is wrong. */
   constructor(

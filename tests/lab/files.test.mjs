@@ -72,7 +72,7 @@ test("sharing a run too large for a link shows an explanation", () => withLab(DE
     return (await lab.textAt("dialog[open]")).includes("This run can't be put into a link");
   }, "enough of the files are written");
   assert.match(await lab.textAt("dialog[open]"), /Go back to an earlier moment/);
-  await lab.expectText("share-omission", "filler text of the same size for big.txt");
+  await lab.expectText("share-omission", "a placeholder of the same size for big.txt");
   await lab.assertAccessible();
 }));
 

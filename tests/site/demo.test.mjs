@@ -55,8 +55,6 @@ test("captions survive a reload, and become a story in the preview, the link and
   await page.getByTestId("button-S1").click();
   assert.match(await caption(page, "A first try"), /draft\.txt/);
   await caption(page, "One too many");
-  await page.getByTestId("undo").click();
-  await says(page.getByRole("dialog"), /would leave out the captions/);
   await page.reload();
   await page.getByTestId("server-S1").waitFor();
   await page.getByTestId("caption-open").click();
@@ -100,6 +98,60 @@ test("captions survive a reload, and become a story in the preview, the link and
   await page.getByText("Your demos of other runs").click();
   await page.getByRole("button", { name: "Edit it in this run" }).click();
   assert.equal(await page.getByTestId("demo-step-2").inputValue(), "S1 is **gone**");
+  await close(page);
+});
+
+/** Steps through a demo that loses draft.txt with S1, and takes that back. */
+async function assertShowsUndo(figure) {
+  await says(figure.getByTestId("caption"), /^Lost$/);
+  await says(figure.locator(".table").getByTestId("server-S1"), /killed/);
+  await figure.getByTestId("step-next").click();
+  await says(figure.getByTestId("caption"), /^Back again$/);
+  await says(figure.getByTestId("rerun"), /^Undone: kill S1$/);
+  assert.doesNotMatch(await figure.getByTestId("server-S1").textContent(), /killed/);
+}
+
+async function assertHandoutHas(page, captions) {
+  await page.getByTestId("share-handout").click();
+  const handout = page.frameLocator("[data-testid=handout-frame]");
+  await handout.getByTestId("print").waitFor();
+  assert.deepEqual(await handout.locator(".step-pictures img").evaluateAll((all) => all.map((picture) => picture.alt)), captions);
+}
+
+test("a demo shows an undo in its link, its file and its handout, and the lab adds another", async () => {
+  const page = await visit(site.origin);
+  await page.getByTestId("button-S1").click();
+  await caption(page, "Lost");
+  await page.getByTestId("undo").click();
+  await caption(page, "Back again");
+  await page.reload();
+  await page.getByTestId("server-S1").waitFor();
+  await page.getByTestId("share").click();
+  await page.getByTestId("share-steps").waitFor();
+  const link = await page.getByTestId("share-link").inputValue();
+  const file = await savedFile(page);
+  assert.match(String(file.buffer), /^view = "table"$/m);
+  await assertHandoutHas(page, ["Lost", "Back again"]);
+  // The scenario has the view too.
+  await page.goto(link.replace("?table", ""));
+  await assertShowsUndo(page);
+
+  await page.goto(`${site.origin}/?lab`);
+  await page.getByTestId("scenario-file").setInputFiles(file);
+  await page.getByTestId("story-preview").click();
+  await assertShowsUndo(page.frameLocator("[data-testid=demo-frame]"));
+  await page.getByTestId("demo-edit").click();
+  await page.getByTestId("demo-continue").click();
+  await page.getByTestId("button-S2").click();
+  await page.getByTestId("more").click();
+  await caption(page, "S2 too");
+  await page.getByTestId("undo").click();
+  await says(page.getByTestId("toast"), /Undone/);
+  await page.getByTestId("share").click();
+  await says(page.getByRole("dialog"), /As a demo in 3 steps/);
+  assert.equal(String((await savedFile(page)).buffer).match(/^undone_from/gm).length, 2);
+  await page.getByTestId("share-handout").click();
+  await page.frameLocator("[data-testid=handout-frame]").locator(".step-pictures").getByAltText("S2 too").waitFor();
   await close(page);
 });
 

@@ -70,6 +70,6 @@ test("Share offers the author a picture of each step", async (context) => {
   await page.keyboard.press("Enter");
   await page.getByTestId("demo-share").click();
   await page.getByTestId("share-handout").click();
-  await page.locator(".step-pictures").getByAltText("Only S1 has the draft.").waitFor();
+  await page.frameLocator("[data-testid=handout-frame]").locator(".step-pictures").getByAltText("Only S1 has the draft.").waitFor();
   assert.deepEqual(page.complaints, []);
 });

@@ -63,6 +63,8 @@ pub(crate) struct Options {
     pub(crate) history: bool,
     /// Whether the run is shown in the table.
     pub(crate) table: bool,
+    /// Whether it is shown on the stage even if its scenario asks for the table.
+    pub(crate) keeps_stage: bool,
     pub(crate) autoplay: bool,
     /// The index of the step at which a story opens. Without one, the narrator has the run.
     pub(crate) step: Option<usize>,
@@ -89,6 +91,7 @@ impl Options {
             captions: Captions::Narrated,
             history: false,
             table: false,
+            keeps_stage: false,
             autoplay: true,
             step: None,
             requires_steps: false,
@@ -153,6 +156,7 @@ impl Options {
             },
             history: switch("history", false)?,
             table: switch("table", false)?,
+            keeps_stage: !switch("table", true)?,
             autoplay: switch("autoplay", true)?,
             theme: theme.ok_or_else(|| wrong("theme", "auto, light or dark"))?,
             site: site.map(str::to_owned),

@@ -10,8 +10,9 @@ use crate::options::Options;
 use crate::parts::{Part, part, with_protocols};
 use crate::player::effect::Report;
 use crate::player::message::{Message, Move, RunMessage, StoryMessage};
-use crate::source::STORIES;
+use crate::source::{STORIES, Source};
 use crate::view::front::Front;
+use crate::view::handout::HANDOUT;
 use crate::view::player::story::STAGE;
 use crate::view::player::{Input, PlayerView, Props};
 use crate::view::shared_run::SharedRun;
@@ -59,6 +60,19 @@ async fn load_with_stage<T: Copy>(part: &Part<T>) -> bool {
     part.load().await.is_ok() && STAGE.load().await.is_ok()
 }
 
+/// Shows the steps of a link as pictures, in an element of a shadow tree. Returns whether their code has arrived.
+#[wasm_bindgen(js_name = mountHandout)]
+pub async fn mount_handout(root: Element, link: String, table: bool, is_dark: bool) -> bool {
+    if !load_stories().await {
+        return false;
+    }
+    let Ok(handout) = HANDOUT.load().await else { return false };
+    replicarium_stage::interpreter::install();
+    let theme = if is_dark { "dark" } else { "light" };
+    (handout.mount)(root, Options { table, theme, ..Options::in_page(Source::Link(link), Vec::new()) });
+    true
+}
+
 /// A figure in an element of a shadow tree.
 #[wasm_bindgen]
 pub struct Figure {
@@ -90,7 +104,7 @@ impl Figure {
                     let details: [JsValue; 4] = ["step".into(), (index + 1).into(), count.into(), text.into()];
                     return drop(notify.apply(&JsValue::NULL, &details.iter().collect()));
                 }
-                Report::MakeDemo => return,
+                Report::MakeDemo | Report::Undone { .. } => return,
                 Report::Ended => ("end", None, None),
                 Report::Error(message) => ("error", Some(message), None),
             };

@@ -2,7 +2,7 @@
 
 use replicarium_engine::replication::Layout;
 use replicarium_engine::world::Command;
-use replicarium_scenario::StagePart;
+use replicarium_scenario::{ScenarioView, StagePart};
 use replicarium_session::Session;
 use replicarium_stage::scene::Detail;
 
@@ -18,6 +18,9 @@ pub(crate) fn is_table_story(slug: &str) -> bool {
 #[must_use]
 pub fn needs_stage(session: &Session) -> bool {
     let scenario = session.scenario();
+    if let Some(view) = session.presentation().view {
+        return view == ScenarioView::Stage;
+    }
     if is_table_story(&scenario.slug) {
         return false;
     }

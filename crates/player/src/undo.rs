@@ -78,6 +78,13 @@ impl<T: Clone> UndoStack<T> {
         self.0.iter_mut().rev().map(|entry| &mut entry.before)
     }
 
+    /// Keeps the newest actions, as long as they pass the test.
+    pub(crate) fn keep_newest(&mut self, is_kept: impl Fn(&T) -> bool) {
+        if let Some(last) = self.0.iter().rposition(|entry| !is_kept(&entry.before)) {
+            self.0.drain(..=last);
+        }
+    }
+
     pub(crate) fn mark_captioned(&mut self, now: Time) {
         if let Some(entry) = self.0.iter_mut().rfind(|entry| entry.at < now) {
             entry.is_captioned = true;

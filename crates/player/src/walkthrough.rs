@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::sim::Span;
-use replicarium_scenario::{Highlight, Scenario};
-use replicarium_session::{Fulfilment, Session};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::text::counted;
+use replicarium_scenario::{Highlight, Scenario, TimedCommand};
+use replicarium_session::{Fulfilment, Session, command_label};
 use replicarium_table::caption::{Caption, Topic};
 
 use crate::run::Run;
@@ -30,13 +31,46 @@ pub struct Step {
     pub(crate) caption: Option<Caption>,
     highlight: Vec<Highlight>,
     variation: Option<usize>,
+    /// Set if this step or the one before it shows an undone run, and the other doesn't show the same.
+    fork: Option<Fork>,
+}
+
+/// Where a step's run parts from that of the step before it.
+struct Fork {
+    /// The last moment that the runs share, or that of the earlier step if it comes first.
+    at: Span,
+    /// What the reader has seen since that moment, in words.
+    undone: Option<String>,
+}
+
+impl Fork {
+    fn between(session: &Session, earlier: &Step, variation: Option<usize>) -> Option<Self> {
+        let is_undone = |run: Option<usize>| run.is_some_and(|number| session.presentation().undone.contains(&number));
+        let has_own_design = |run: Option<usize>| run.is_some() && !is_undone(run);
+        if earlier.variation == variation || has_own_design(earlier.variation) || has_own_design(variation) {
+            return None;
+        }
+        let left = session.scenario().varied(earlier.variation).ok()?.plan;
+        let next = session.scenario().varied(variation).ok()?.plan;
+        let shared = left.iter().zip(&next).take_while(|(one, other)| one == other).count();
+        let time = |timed: &TimedCommand| timed.at.since(Time::ZERO);
+        let just_before = |timed| Span::from_micros(time(timed).as_micros().saturating_sub(1));
+        let at = left.get(shared).into_iter().chain(next.get(shared)).map(just_before).fold(earlier.at, Span::min);
+        let seen: Vec<&TimedCommand> = left[shared..].iter().filter(|timed| time(timed) <= earlier.at).collect();
+        let undone = seen.split_first().map(|(first, rest)| {
+            let label = session.named(command_label(&first.command));
+            if rest.is_empty() { label } else { format!("{label}, and {}", counted(rest.len() as u64, "later action")) }
+        });
+        Some(Self { at, undone })
+    }
 }
 
 impl Step {
     /// A step at a time since the start, with its own text or else the narrator's.
     #[must_use]
     pub fn new(at: Span, text: Option<&str>) -> Self {
-        Self { at, caption: text.map(|text| Caption::plain(Topic::Step, text)), highlight: Vec::new(), variation: None }
+        let caption = text.map(|text| Caption::plain(Topic::Step, text));
+        Self { at, caption, highlight: Vec::new(), variation: None, fork: None }
     }
 }
 
@@ -56,16 +90,18 @@ pub struct Walkthrough {
 /// # Errors
 /// A sentence for the author, if a step does not hold.
 pub fn steps_of(session: &Session) -> Result<Vec<Step>, String> {
-    let mut steps = Vec::new();
+    let mut steps: Vec<Step> = Vec::new();
     for (number, (step, result)) in (1..).zip(session.steps().iter().zip(session.check_steps())) {
         let (Fulfilment::Met, Some(at)) = (result.fulfilment, result.at) else {
             return Err(format!("Step {number} of the story does not hold. {}", result.problems.join(" ")));
         };
+        let fork = steps.last().and_then(|earlier| Fork::between(session, earlier, step.variation));
         steps.push(Step {
             at,
             caption: Some(Caption::of_step(step)),
             highlight: step.highlight.clone(),
             variation: step.variation,
+            fork,
         });
     }
     Ok(steps)
@@ -120,8 +156,28 @@ impl Walkthrough {
     pub(crate) fn variation(&self) -> Option<(usize, &str, bool)> {
         let is_in_story = |number: usize| self.steps().iter().any(|step| step.variation == Some(number));
         let all = (1..).zip(&self.untouched.scenario().tries);
-        all.min_by_key(|(number, _)| is_in_story(*number))
+        all.filter(|(number, _)| !self.is_undone(*number))
+            .min_by_key(|(number, _)| is_in_story(*number))
             .map(|(number, tried)| (number, tried.title.as_str(), is_in_story(number)))
+    }
+
+    fn is_undone(&self, variation: usize) -> bool {
+        self.untouched.presentation().undone.contains(&variation)
+    }
+
+    /// Tells the reader that the step continues after an undo, or shows a run with other settings.
+    pub(crate) fn change_of_run(&self) -> Option<String> {
+        let step = &self.steps[self.index];
+        if let Some(fork) = &step.fork {
+            return fork.undone.as_ref().map(|actions| format!("Undone: {actions}"));
+        }
+        let number = step.variation.filter(|number| !self.is_undone(*number))?;
+        Some(format!("Another run: {}", self.untouched.scenario().tries.get(number - 1)?.title))
+    }
+
+    /// The session that has the steps, if the current step shows an undone run in its place.
+    pub(crate) fn behind_undone_run(&self) -> Option<&Session> {
+        self.steps[self.index].variation.is_some_and(|number| self.is_undone(number)).then_some(&self.untouched)
     }
 
     /// The index of the step that is shown, that the run moves to, or that the reader left.
@@ -150,6 +206,11 @@ impl Walkthrough {
         if matches!(self.phase, Phase::Shown(_)) { self.steps[self.index].caption.clone() } else { None }
     }
 
+    /// The text of the step that the run has just left, while it moves to the next.
+    pub(crate) fn passed_caption(&self) -> Option<&Caption> {
+        if self.is_moving() { self.steps[self.index.checked_sub(1)?].caption.as_ref() } else { None }
+    }
+
     /// Goes to a step, or to the last one if there are fewer. If `is_animated`, the run plays to the following step.
     pub fn go_to(&mut self, run: &mut Run, index: usize, is_animated: bool) {
         let index = index.min(self.steps.len() - 1);
@@ -161,18 +222,17 @@ impl Walkthrough {
             return;
         }
         if !is_same_run {
-            // It was opened once already, to check the step.
-            let Ok(session) = self
-                .untouched
-                .run_of_step(&self.untouched.steps()[index.saturating_sub(usize::from(self.has_opening))])
-            else {
-                return;
+            let Some(next) = self.open_run(index, run) else { return };
+            *run = match self.compared_run(index, run) {
+                Some(earlier) => next.after(&earlier),
+                None => next,
             };
-            let is_another_run = self.is_active() && index == from + 1 && !leaves_opening;
-            let next = Run::of_story(session, run);
-            *run = if is_another_run { next.after(run) } else { next };
         }
-        let start = if is_same_run || leaves_opening { self.steps[from].at } else { Span::ZERO };
+        let start = match &step.fork {
+            _ if is_same_run || leaves_opening => self.steps[from].at,
+            Some(fork) => fork.at,
+            None => Span::ZERO,
+        };
         let plays = is_animated && self.is_active() && index == from + 1 && start < step.at;
         self.index = index;
         if plays {
@@ -182,6 +242,24 @@ impl Walkthrough {
         } else {
             self.arrive(run);
         }
+    }
+
+    /// A step's run at its start. It was opened once already, to check the step.
+    fn open_run(&self, index: usize, shown: &Run) -> Option<Run> {
+        let step = &self.untouched.steps()[index.saturating_sub(usize::from(self.has_opening))];
+        Some(Run::of_story(self.untouched.run_of_step(step).ok()?, shown))
+    }
+
+    /// The run that the story showed before a step's run, at its last step. It doesn't matter how far the reader has
+    /// watched it.
+    fn compared_run(&self, index: usize, shown: &Run) -> Option<Run> {
+        let last = self.steps[..index].iter().rposition(|step| step.variation != self.steps[index].variation)?;
+        if self.steps[last + 1].fork.is_some() || (self.has_opening && last == 0) {
+            return None;
+        }
+        let mut earlier = self.open_run(last, shown)?;
+        earlier.show_step(earlier.session().start() + self.steps[last].at, &[]);
+        Some(earlier)
     }
 
     /// Hands the run to the narrator, where it is.

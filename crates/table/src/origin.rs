@@ -31,6 +31,11 @@ pub fn is_website(session: &Session) -> bool {
     session.scenario().slug == SLUG && session.scenario().overrides.starts_with(&website::settings())
 }
 
+/// The beginning of the names of a run's saved pictures and data.
+pub fn file_stem(session: &Session) -> &str {
+    if is_website(session) { "website" } else { session.scenario().slug() }
+}
+
 /// Where a replay begins. A visitor who acted on the front page's still picture never saw the writes that led to it.
 pub fn replay_start(session: &Session) -> Time {
     let still = session.start() + session.scenario().until;

@@ -14,7 +14,8 @@ pub(crate) fn draw(page: Page, host: Host, run: &RunSnapshot, exports: Html, act
         open: act.reform(Act::Share),
         close: act.reform(|()| Act::CloseDialog),
         advance: act.reform(|to| Act::Playback(PlaybackAct::ShowStep(to))),
-        pictures: Callback::from(move |_| exports.clone()),
+        exports,
+        page_handout: None,
     };
     html! { <Modal key={page.title()} title={page.title()} wide=true act={act.clone()}>{ share::draw(props) }</Modal> }
 }

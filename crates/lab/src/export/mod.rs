@@ -7,6 +7,7 @@ use replicarium_engine::sim::Content;
 use replicarium_report as report;
 use replicarium_session::Session;
 use replicarium_stage::export::Drawing;
+use replicarium_table::origin;
 use yew::prelude::*;
 
 use self::events::EventExport;
@@ -54,7 +55,7 @@ impl Exporter {
     fn start(&mut self, format: Export, source: &ExportSource<'_>, out: &mut Effects) {
         out.push(Effect::HideDialog);
         let session = source.session;
-        let slug = session.scenario().slug();
+        let slug = origin::file_stem(session);
         match format {
             Export::JsonLines => {
                 self.events = Some(EventExport::new(format!("{slug}.jsonl"), session));
@@ -104,7 +105,7 @@ fn save_picture(format: Export, source: &ExportSource<'_>, out: &mut Effects) {
     let Some(drawing) = drawing else {
         return out.error(format!("The browser can't export the {}.", name(view)));
     };
-    let stem = format!("{}-{}", source.session.scenario().slug(), name(view));
+    let stem = format!("{}-{}", origin::file_stem(source.session), name(view));
     if format == Export::Svg {
         save(&format!("{stem}.svg"), &drawing.svg, out);
     } else {

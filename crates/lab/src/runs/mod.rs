@@ -7,6 +7,7 @@ mod summary;
 use std::sync::Arc;
 
 use replicarium_engine::world::{Command, View};
+use replicarium_player::view::share;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Begun, BranchError, BranchId, Branches, Opening, Session, Turn};
 use replicarium_table::verdicts::Verdicts;
@@ -271,7 +272,12 @@ impl Runs {
     }
 
     fn finish_turn(&mut self, turn: Turn, opened: Option<Session>, is_new_visit: bool, out: &mut Effects) {
+        let undone = (matches!(turn, Turn::Undo | Turn::Redo) && !self.is_attempt()).then(|| self.session().clone());
         let Some(label) = report(self.branches.turn(turn, opened), out) else { return };
+        if let Some(before) = undone {
+            let after = self.session().clone();
+            out.dom(move || share::keep_undone(&before, &after));
+        }
         let message = match (turn, label) {
             (Turn::To(_), _) => None,
             (Turn::Undo, Some(label)) => Some(format!("Undone: {label}.")),

@@ -8,6 +8,7 @@ use replicarium_scenario::{Scenario, TimedCommand, toml_string};
 use replicarium_session::Session;
 
 use super::is_own;
+use super::undone::authored_variations;
 
 const ENTRY: &str = "\n[[at]]\n";
 
@@ -26,18 +27,13 @@ pub(super) fn is_as_written(run: &Session) -> bool {
 /// numbers its plan anew, and has an active variation and the random faults built in.
 pub(super) fn with_variations(text: &str, run: &Session, plan: &[TimedCommand]) -> Option<String> {
     let scenario = run.scenario();
+    let count = authored_variations(scenario);
     let mut settings = scenario.tries.iter().flat_map(|one| &one.settings);
     let changes_plan = settings.any(|setting| setting.key.starts_with("at"));
-    if !is_own(scenario)
-        || scenario.tries.is_empty()
-        || scenario.variation.is_some()
-        || scenario.chaos.is_some()
-        || changes_plan
-    {
+    if !is_own(scenario) || count == 0 || scenario.variation.is_some() || scenario.chaos.is_some() || changes_plan {
         return None;
     }
-    let varied: Vec<Scenario> =
-        (1..=scenario.tries.len()).map(|number| scenario.varied(Some(number)).ok()).collect::<Option<_>>()?;
+    let varied: Vec<Scenario> = (1..=count).map(|number| scenario.varied(Some(number)).ok()).collect::<Option<_>>()?;
     let mut without = vec![BTreeSet::new(); varied.len()];
     let mut entries = text.split(ENTRY);
     let mut named = entries.next()?.to_owned();

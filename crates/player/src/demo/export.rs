@@ -4,22 +4,23 @@ use std::collections::BTreeSet;
 use std::fmt::{self, Write as _};
 use std::sync::Arc;
 
-use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::world::{Command, FileRequest, ReadFrom};
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::Command;
+use replicarium_scenario::embedding::Document;
 use replicarium_scenario::{
-    EXPECTATIONS_LIMIT, PLAN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, TimedCommand, toml_string,
+    EXPECTATIONS_LIMIT, PLAN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, TRIES_LIMIT, TimedCommand, toml_string,
 };
-use replicarium_session::{Opening, Session};
+use replicarium_session::{Fulfilment, Opening, Session};
 use replicarium_table::origin;
 
 use super::draft::{Draft, DraftStep};
 use super::fingerprint::Fingerprints;
 use super::omission::Omission;
-use super::{authored, is_own, outcome};
+use super::undone::{UndoneRun, Variation, authored_variations};
+use super::{authored, is_own, outcome, plan};
 
 /// The longest text of a write that is kept. The first limit with which the scenario fits applies.
 const TEXT_LIMITS_BYTES: [u64; 3] = [64 * 1024, 8 * 1024, 200];
-const SHORTEST_RUN: Span = Span::from_millis(1);
 
 /// An exported run.
 pub(crate) struct Export {
@@ -35,6 +36,7 @@ pub(crate) struct Export {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ExportError {
     TooManyCommands(usize),
+    TooManyUndos(usize),
     /// Why the scenario can't be read or run.
     Invalid(String),
     OtherOutcome,
@@ -45,6 +47,9 @@ impl fmt::Display for ExportError {
         match self {
             Self::TooManyCommands(count) => {
                 write!(formatter, "it has {count} actions and faults, and a scenario holds at most {PLAN_LIMIT}")
+            }
+            Self::TooManyUndos(count) => {
+                write!(formatter, "its steps show {count} undone runs, and a scenario holds at most {TRIES_LIMIT}")
             }
             Self::Invalid(reason) => formatter.write_str(reason),
             Self::OtherOutcome => formatter.write_str("a replay of the scenario ended with another outcome"),
@@ -58,17 +63,30 @@ enum Phase {
     Original,
     /// The user's run, to its end.
     Finishing,
-    /// Its commands, to find those that the cluster refuses. A scenario may not name a file that doesn't exist yet.
+    /// Its commands, to find those that the cluster refuses.
     Filtering { commands: usize },
     /// The exported scenario.
     Checking,
+    /// An undone run of the exported scenario, whose own run has passed its check.
+    CheckingUndone { exported: Box<Session> },
+}
+
+struct Step {
+    draft: DraftStep,
+    /// The index of its run among the undone ones.
+    undone: Option<usize>,
 }
 
 /// An export in progress.
 pub(crate) struct Exporter {
     run: Session,
     title: String,
-    steps: Vec<DraftStep>,
+    steps: Vec<Step>,
+    undone: Vec<UndoneRun>,
+    /// How many of the undone runs are yet to be checked.
+    unchecked: usize,
+    /// Whether readers see the table, if that is known.
+    is_table: Option<bool>,
     until: Span,
     phase: Phase,
     opening: Opening,
@@ -79,35 +97,58 @@ pub(crate) struct Exporter {
 impl Exporter {
     /// Exports the whole recorded run, wherever its playhead is, with those steps that have no problem.
     pub(crate) fn new(session: &Session, draft: &Draft) -> Self {
-        let scenario = session.scenario();
         let run = Fingerprints::of(session);
-        let steps: Vec<DraftStep> = draft.steps.iter().filter(|step| step.problem(&run).is_none()).cloned().collect();
-        let until = length(session).max(steps.last().map_or(Span::ZERO, |last| last.at));
+        let mut keys = Vec::new();
+        let mut steps = Vec::new();
+        for step in draft.usable_steps(&run) {
+            let key = step.undone_run(&run);
+            keys.extend(key.filter(|key| !keys.contains(key)));
+            steps.push(Step { undone: keys.iter().position(|known| Some(*known) == key), draft: step });
+        }
+        let undone: Vec<UndoneRun> = keys.iter().map(|key| draft.undone_runs[key].clone()).collect();
+        let kept_steps = steps.iter().filter(|step| step.undone.is_none());
+        let until = kept_steps.map(|step| step.draft.at).fold(plan::length(session), Span::max);
         let phase = if is_original(session, draft) { Phase::Original } else { Phase::Finishing };
         let opening = if matches!(phase, Phase::Original) {
-            Opening::new(scenario, scenario.seed)
+            let chosen = draft.is_table.and_then(|is_table| with_view(session.scenario(), is_table));
+            Opening::new(&chosen.map_or_else(|| Arc::clone(session.scenario()), Arc::new), session.seed())
         } else {
-            let mut whole = session.clone();
-            whole.seek(session.end());
-            Opening::further(whole, until)
+            plan::finishing(session, until)
         };
-        let title = draft.valid_title();
-        Self { run: session.clone(), title, steps, until, phase, opening, outcome: Vec::new(), omissions: Vec::new() }
+        Self {
+            run: session.clone(),
+            title: draft.valid_title(),
+            steps,
+            unchecked: undone.len(),
+            undone,
+            is_table: draft.is_table,
+            until,
+            phase,
+            opening,
+            outcome: Vec::new(),
+            omissions: Vec::new(),
+        }
+    }
+
+    /// Sets the view of a demo whose author has chosen none.
+    pub(crate) fn with_default_view(self, is_table: bool) -> Self {
+        Self { is_table: self.is_table.or(Some(is_table)), ..self }
     }
 
     /// Works while `has_time` returns true. Returns the export once it is checked.
     pub(crate) fn step(&mut self, has_time: impl FnMut() -> bool) -> Result<Option<Export>, ExportError> {
         let opened = self.opening.go_on(has_time).map_err(|error| ExportError::Invalid(error.to_string()))?;
         let Some(mut session) = opened.map(|opened| opened.session) else { return Ok(None) };
-        match self.phase {
+        match &self.phase {
             Phase::Original => {
                 let is_story = is_own(self.run.scenario()) && !session.steps().is_empty();
                 return Ok(Some(Export { session, is_original: true, is_story, omissions: Vec::new() }));
             }
             Phase::Finishing => {
                 self.outcome = outcome::expectations(&session);
-                if session.refused() > 0 || session.chaos().began.is_some() {
-                    self.start_filtering(&session);
+                if let Some(opening) = plan::filtering(&session, self.until) {
+                    self.phase = Phase::Filtering { commands: session.command_history().len() };
+                    self.opening = opening;
                 } else {
                     self.start_checking(&session)?;
                 }
@@ -125,55 +166,83 @@ impl Exporter {
                     return Err(ExportError::OtherOutcome);
                 }
                 session.seek(session.start());
-                let omissions = std::mem::take(&mut self.omissions);
-                return Ok(Some(Export { session, is_original: false, is_story: !self.steps.is_empty(), omissions }));
+                return self.check_next_undone(session);
+            }
+            Phase::CheckingUndone { exported } => {
+                if session.check_expectations().iter().any(|result| result.fulfilment == Fulfilment::Failed) {
+                    return Err(ExportError::OtherOutcome);
+                }
+                return self.check_next_undone(Session::clone(exported));
             }
         }
         Ok(None)
     }
 
-    fn start_filtering(&mut self, session: &Session) {
-        let mut commands = session.command_history();
-        for timed in &mut commands {
-            timed.at = Time::ZERO + timed.at.since(session.start());
+    /// Returns the export if no undone run is left to check. They are the scenario's last variations.
+    fn check_next_undone(&mut self, exported: Session) -> Result<Option<Export>, ExportError> {
+        if self.unchecked == 0 {
+            let omissions = std::mem::take(&mut self.omissions);
+            let is_story = !self.steps.is_empty();
+            return Ok(Some(Export { session: exported, is_original: false, is_story, omissions }));
         }
-        let unplanned = Scenario { plan: Vec::new(), chaos: None, ..Scenario::clone(self.run.scenario()) };
-        self.phase = Phase::Filtering { commands: commands.len() };
-        self.opening = Opening::like_until(&Arc::new(unplanned), session.seed(), commands, self.until);
+        self.unchecked -= 1;
+        let number = exported.scenario().tries.len() - self.unchecked;
+        let varied = exported.scenario().varied(Some(number)).map_err(|error| ExportError::Invalid(error.message))?;
+        let until = varied.until;
+        self.opening = Opening::like_until(&Arc::new(varied), exported.seed(), Vec::new(), until);
+        self.phase = Phase::CheckingUndone { exported: Box::new(exported) };
+        Ok(None)
     }
 
     fn start_checking(&mut self, session: &Session) -> Result<(), ExportError> {
-        let plan = plan(session)?;
-        let text = self.text(&plan);
-        let parse = |text: &str| Scenario::parse(&file_name(&self.title), text);
-        let whole = authored::with_variations(&text, &self.run, &plan).and_then(|text| parse(&text).ok());
-        let scenario = whole.map_or_else(|| parse(&text), Ok).map_err(|error| {
+        let plan = plan::of(session);
+        if plan.len() > PLAN_LIMIT {
+            return Err(ExportError::TooManyCommands(plan.len()));
+        }
+        if self.undone.len() > TRIES_LIMIT {
+            return Err(ExportError::TooManyUndos(self.undone.len()));
+        }
+        let undone: Vec<Variation<'_>> = self.undone.iter().map(|run| run.beside(session, &plan)).collect();
+        let undone_text = undone_text(&undone);
+        let parse = |text: String| Scenario::parse(&file_name(&self.title), &(text + &undone_text));
+        let after_variations = self.text(&plan, authored_variations(self.run.scenario()), undone_text.len());
+        let whole = authored::with_variations(&after_variations, &self.run, &plan).and_then(|text| parse(text).ok());
+        let keeps_variations = whole.is_some();
+        let scenario = whole.map_or_else(|| parse(self.text(&plan, 0, undone_text.len())), Ok).map_err(|error| {
             let place = if error.field.is_empty() { String::new() } else { format!("{}: ", error.field) };
             ExportError::Invalid(place + &error.message)
         })?;
-        let replaced = replaced_files(&plan, &scenario.plan);
+        let mut replaced = replaced_files(&plan, &scenario.plan);
+        replaced.extend(undone.iter().flat_map(Variation::replaced_files));
         if !replaced.is_empty() {
-            self.omissions.insert(0, Omission::Contents(replaced));
+            self.omissions.insert(0, Omission::Contents(replaced.into_iter().collect()));
         }
         if self.outcome.len() > EXPECTATIONS_LIMIT {
             self.omissions.push(Omission::Expectations(self.outcome.len()));
         }
-        self.omissions.extend(Omission::of_original(&self.run, &scenario));
+        self.omissions.extend(Omission::of_original(&self.run, keeps_variations));
         self.phase = Phase::Checking;
         self.opening = Opening::like_until(&Arc::new(scenario), session.seed(), Vec::new(), self.until);
         Ok(())
     }
 
-    fn text(&self, plan: &[TimedCommand]) -> String {
-        let head = format!("title = {}\n{}", toml_string(&self.title), authored::description(self.run.scenario()));
-        let mut tail: String = self.steps.iter().map(DraftStep::to_toml).collect();
+    /// The scenario without its variations. The undone runs will follow so many of the author's.
+    fn text(&self, plan: &[TimedCommand], authored: usize, reserved_bytes: usize) -> String {
+        let mut head = format!("title = {}\n{}", toml_string(&self.title), authored::description(self.run.scenario()));
+        if let Some(is_table) = self.is_table
+            && !self.steps.is_empty()
+        {
+            let _ = writeln!(head, "view = {}", view_value(is_table));
+        }
+        let step_text = |step: &Step| step.draft.to_toml(step.undone.map(|index| authored + index + 1));
+        let mut tail: String = self.steps.iter().map(step_text).collect();
         for fields in self.outcome.iter().take(EXPECTATIONS_LIMIT) {
             let _ = write!(tail, "\n[[expect]]\n{fields}\n");
         }
         let mut text = String::new();
         for limit in TEXT_LIMITS_BYTES {
             text = self.run.script(plan.to_vec(), self.until, &head, limit) + &tail;
-            if text.len() <= SCENARIO_SIZE_LIMIT_BYTES {
+            if text.len() + reserved_bytes <= SCENARIO_SIZE_LIMIT_BYTES {
                 break;
             }
         }
@@ -185,9 +254,37 @@ impl Exporter {
     }
 }
 
+fn undone_text(undone: &[Variation<'_>]) -> String {
+    let title = |number: usize| match undone.len() {
+        1 => "The run before the undo".to_owned(),
+        _ => format!("The run before undo {number}"),
+    };
+    (1..).zip(undone).map(|(number, variation)| variation.to_toml(&title(number))).collect()
+}
+
+fn view_value(is_table: bool) -> &'static str {
+    if is_table { "\"table\"" } else { "\"stage\"" }
+}
+
+/// A user's own scenario with this view, and with the rest of its text as it is.
+fn with_view(scenario: &Scenario, is_table: bool) -> Option<Scenario> {
+    if !is_own(scenario) {
+        return None;
+    }
+    let document = Document::parse("", &scenario.source, &[], &[]).ok()?;
+    let mut text = scenario.source.to_string();
+    if let Some(view) = document.root().get("view") {
+        text.replace_range(view.span(), view_value(is_table));
+    } else {
+        let (version, _) = document.root().get_key_value("version")?;
+        text.insert_str(version.span().start, &format!("view = {}\n", view_value(is_table)));
+    }
+    Scenario::parse(&scenario.file_name(), &text).ok()
+}
+
 /// The bytes of the line `coordinators = 0` in a generated scenario, including its line break.
 fn zero_coordinators_line(text: &str) -> Option<std::ops::RangeInclusive<usize>> {
-    let document = replicarium_scenario::embedding::Document::parse("", text, &[], &[]).ok()?;
+    let document = Document::parse("", text, &[], &[]).ok()?;
     let cluster = document.root().get("cluster")?.get_ref().as_table()?;
     let (key, value) = cluster.get_key_value("coordinators")?;
     (value.get_ref().as_integer()?.as_str() == "0").then(|| key.span().start..=value.span().end)
@@ -203,46 +300,7 @@ fn is_original(session: &Session, draft: &Draft) -> bool {
     draft.title == unedited.title && draft.steps == unedited.steps
 }
 
-/// How long the run was recorded. A user's own scenario also keeps the part of its plan that hasn't been played yet.
-fn length(session: &Session) -> Span {
-    let scenario = session.scenario();
-    let recorded = session.end().since(session.start()).max(SHORTEST_RUN);
-    let has_plan = !scenario.plan.is_empty() || scenario.chaos.is_some();
-    let has_plan_ended = session.commands().iter().any(|timed| timed.command == Command::EndPlan);
-    if (has_plan || !scenario.tries.is_empty()) && !has_plan_ended && is_own(scenario) {
-        recorded.max(scenario.until)
-    } else {
-        recorded
-    }
-}
-
-fn plan(session: &Session) -> Result<Vec<TimedCommand>, ExportError> {
-    let mut plan = session.command_history();
-    if plan.len() > PLAN_LIMIT {
-        return Err(ExportError::TooManyCommands(plan.len()));
-    }
-    for timed in &mut plan {
-        make_writable(&mut timed.command);
-    }
-    Ok(plan)
-}
-
-/// Replaces what a scenario can't say by something with the same effect.
-fn make_writable(command: &mut Command) {
-    match command {
-        // Chaos draws larger numbers than a scenario accepts. Any flipped bit corrupts the copy.
-        Command::Rot { bit, .. } => *bit &= u64::from(u32::MAX),
-        Command::ByClient { via, request: FileRequest::Read { from, .. }, .. }
-        | Command::WithOptions { via, request: FileRequest::Read { from, .. }, .. }
-            if *from != ReadFrom::Primary =>
-        {
-            *from = via.take().map_or(*from, ReadFrom::Server);
-        }
-        _ => {}
-    }
-}
-
-fn replaced_files(given: &[TimedCommand], written: &[TimedCommand]) -> Vec<String> {
+fn replaced_files(given: &[TimedCommand], written: &[TimedCommand]) -> BTreeSet<String> {
     let mut files = BTreeSet::new();
     for (given, written) in given.iter().zip(written) {
         if let Command::Write { file, content, .. } = &*given.command.plain()
@@ -252,7 +310,7 @@ fn replaced_files(given: &[TimedCommand], written: &[TimedCommand]) -> Vec<Strin
             files.insert(file.clone());
         }
     }
-    files.into_iter().collect()
+    files
 }
 
 fn file_name(title: &str) -> String {

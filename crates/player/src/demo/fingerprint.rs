@@ -46,6 +46,10 @@ impl Fingerprints {
         self.initial
     }
 
+    pub(super) fn after_actions(&self) -> u32 {
+        self.changes.last().map_or(self.initial, |change| change.fingerprint)
+    }
+
     pub(crate) fn at(&self, moment: Span) -> u32 {
         self.changes.iter().rfind(|change| change.at <= moment).map_or(self.initial, |change| change.fingerprint)
     }

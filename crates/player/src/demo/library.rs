@@ -85,6 +85,7 @@ impl Library {
                 stored.draft.scenario_ids.push(id.clone());
             }
         }
+        stored.draft.drop_unused_runs();
         stored.text.insert(stored.draft.to_json()).clone()
     }
 

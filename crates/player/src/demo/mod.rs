@@ -10,7 +10,9 @@ pub(crate) mod identity;
 pub(crate) mod library;
 pub(crate) mod omission;
 mod outcome;
+mod plan;
 pub(crate) mod snippet;
+pub(crate) mod undone;
 
 use replicarium_scenario::Scenario;
 

@@ -3,10 +3,11 @@
 use std::fmt;
 
 use replicarium_engine::text::counted;
-use replicarium_scenario::{EXPECTATIONS_LIMIT, Scenario, StepMoment, StoryStep};
+use replicarium_scenario::{EXPECTATIONS_LIMIT, StepMoment, StoryStep};
 use replicarium_session::Session;
 use replicarium_stage::words::{list, short_name};
 
+use super::undone::authored_variations;
 use super::{authored, is_own};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +23,7 @@ pub(crate) enum Omission {
 }
 
 impl Omission {
-    pub(super) fn of_original(run: &Session, exported: &Scenario) -> Option<Self> {
+    pub(super) fn of_original(run: &Session, keeps_variations: bool) -> Option<Self> {
         let scenario = run.scenario();
         if !is_own(scenario) {
             return None;
@@ -31,9 +32,11 @@ impl Omission {
         let is_conditional =
             |step: &StoryStep| !step.conditions.is_empty() || !matches!(step.moment, StepMoment::Time(_));
         let mut parts = Vec::new();
-        if exported.tries.len() < scenario.tries.len() {
+        let authored = authored_variations(scenario);
+        let is_of_variation = |step: &StoryStep| step.variation.is_some_and(|number| number <= authored);
+        if authored > 0 && !keeps_variations {
             parts.push("its variations with their steps");
-        } else if steps.iter().any(|step| step.variation.is_some()) && !authored::is_as_written(run) {
+        } else if steps.iter().any(is_of_variation) && !authored::is_as_written(run) {
             parts.push("the steps of its variations");
         }
         if steps.iter().any(is_conditional) {
@@ -54,7 +57,7 @@ impl fmt::Display for Omission {
                 let names = list(&names, names.len(), "files");
                 write!(
                     formatter,
-                    "Pictures, other binary data and long texts can't be included. There is filler text of the same size for {names}."
+                    "A demo can't include pictures, other binary data or long texts. Its link, its pictures and its file have a placeholder of the same size for {names}."
                 )
             }
             Self::Expectations(count) => {

@@ -125,8 +125,13 @@ impl Record {
         self.redo.is_some()
     }
 
-    pub(super) fn without_undo(&self) -> Self {
-        Self { undo: None, redo: None, ..self.clone() }
+    /// The record with only those steps that can't bring back another cluster's files.
+    pub(super) fn without_other_runs(&self) -> Self {
+        let undo = self.undo_steps().and_then(|(progress, mut steps)| {
+            steps.keep_newest(UndoStep::is_prefix);
+            encode(&(progress, steps))
+        });
+        Self { undo, redo: None, ..self.clone() }
     }
 
     pub(super) fn to_bytes(&self) -> Option<Vec<u8>> {

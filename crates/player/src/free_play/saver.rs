@@ -19,7 +19,7 @@ const OWNED: &str = "-records";
 const KEPT: &str = "-kept";
 /// Separates the unique part of an ID from the checksum of the record's writes, if it has any.
 const BEFORE_CHECKSUM: char = '_';
-/// In the ID of a record whose steps of *Undo* lead to other records. Only the tab that still keeps those gets the steps.
+/// In the ID of a record whose steps of *Undo* lead to other records. Only the tab that still keeps those gets such steps.
 const LEADS_TO_OTHERS: char = '+';
 /// The ID of a record that has more than the tab's texts. `static/placeholder/placeholder.js` knows this key too.
 const OVERFLOW: &str = "-overflow";
@@ -133,10 +133,10 @@ impl Saver {
         let new_id = self.needs_database().then(|| id_for(&record, !kept.is_empty(), database));
         if let Some(id) = &new_id {
             // A record that is too big for the tab needs its steps for a reload.
-            let has_undo = kept.is_empty() || self.in_tab.get() != Saved::Everything;
+            let has_all_steps = kept.is_empty() || self.in_tab.get() != Saved::Everything;
             // After a reload in the middle of this, the tab must not be offered its own record.
             self.own(earlier.iter().chain([id]).cloned().collect(), tab);
-            if !put(id, &record, has_undo, database).await {
+            if !put(id, &record, has_all_steps, database).await {
                 self.own(earlier.clone(), tab);
                 return false;
             }
@@ -229,7 +229,7 @@ impl Saver {
             return false;
         }
         tab.remove(KEPT);
-        let record = self.record().without_undo();
+        let record = self.record().without_other_runs();
         self.in_tab.set(record.write(tab));
         self.record.replace(Rc::new(record));
         true
@@ -242,8 +242,8 @@ impl Saver {
     }
 }
 
-async fn put(id: &str, record: &Record, has_undo: bool, database: &impl Database) -> bool {
-    let bytes = if has_undo { record.to_bytes() } else { record.without_undo().to_bytes() };
+async fn put(id: &str, record: &Record, has_all_steps: bool, database: &impl Database) -> bool {
+    let bytes = if has_all_steps { record.to_bytes() } else { record.without_other_runs().to_bytes() };
     let Some(bytes) = bytes else { return false };
     database.put(id, record.title.clone(), &bytes).await
 }
@@ -264,5 +264,5 @@ fn supersedes(record: &Record, id: &str) -> bool {
 
 async fn load(id: &str, keeps_others: bool, database: &impl Database) -> Option<Record> {
     let record = Record::from_bytes(&database.load(id).await?)?;
-    Some(if id.contains(LEADS_TO_OTHERS) && !keeps_others { record.without_undo() } else { record })
+    Some(if id.contains(LEADS_TO_OTHERS) && !keeps_others { record.without_other_runs() } else { record })
 }

@@ -64,6 +64,11 @@ impl UndoStep {
         Self { session: Some(session.clone()), stored, given: session.given(), progress: progress.clone() }
     }
 
+    /// Whether it leads to an earlier moment of the run that follows it, and so has no other files.
+    pub(super) fn is_prefix(&self) -> bool {
+        matches!(self.stored, StoredRun::Prefix { .. })
+    }
+
     fn open(&mut self, following: &Session) -> Result<&Session, String> {
         let session = self.session.take().map_or_else(|| self.stored.clone().open(following), Ok)?;
         Ok(self.session.insert(session))
@@ -194,7 +199,7 @@ impl FreePlay {
         if !self.session.is_followed_by_commands() {
             return present;
         }
-        let mut steps = self.steps_of_this_run().filter(|step| matches!(step.stored, StoredRun::Prefix { .. }));
+        let mut steps = self.steps_of_this_run().filter(|step| step.is_prefix());
         steps.find(|step| step.given <= given).map_or(present, |step| step.progress.clone())
     }
 

@@ -1,7 +1,6 @@
 //! The player's dialogs. At most one is open, and the run waits behind it.
 
 use replicarium_engine::sim::{FileId, ServerId};
-use replicarium_table::advice::Rescue;
 use replicarium_table::backup::RestorePreview;
 
 use super::message::{Control, Message, SearchMessage};
@@ -29,8 +28,6 @@ pub(crate) enum Sheet {
     Replace(Vec<String>),
     Recap,
     WebsiteRecap,
-    /// The action has a caption.
-    Undo(Option<Rescue>),
     /// The message would end a story's run, in which the visitor has written these files.
     Leave {
         files: Vec<String>,
@@ -59,7 +56,6 @@ impl Sheet {
                 [Control::new("restore-confirm", &preview.label(), Message::Confirm)].into_iter().chain(all).collect()
             }
             Self::Replace(_) => vec![Control::new("replace-confirm", "Replace it", Message::Confirm)],
-            Self::Undo(_) => vec![Control::new("undo-confirm", "Undo anyway", Message::Confirm)],
             Self::Leave { .. } => vec![
                 Control::new("leave-cancel", "Stay here", Message::Close),
                 Control::new("leave-confirm", "Leave anyway", Message::Confirm),

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::ServerId;
+use replicarium_session::Session;
 use replicarium_table::caption::Caption;
 
 use crate::free_play::saved::Record;
@@ -51,4 +52,9 @@ pub(crate) enum Report {
     Error(String),
     /// The visitor wants to make a demo of the run.
     MakeDemo,
+    /// *Undo* or *Redo* has left a run that may have captions.
+    Undone {
+        before: Box<Session>,
+        after: Box<Session>,
+    },
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_scenario::Scenario;
-use replicarium_table::advice::{Rescue, Step};
+use replicarium_table::advice::Step;
 use replicarium_table::origin::is_website;
 
 use super::context::Context;
@@ -88,7 +88,7 @@ pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context:
             free_play.seek_share(1.0);
             context.show_notice("The replay has ended. Press Undo again to take back your last action.".to_owned());
         }
-        RunMessage::Undo => return undo(free_play, None),
+        RunMessage::Undo => free_play.undo(None)?,
         RunMessage::Redo => free_play.redo()?,
         RunMessage::Replay if is_website(free_play.session()) => {
             return Ok(Response::Rerun((loaded_stories()?.website)()?));
@@ -119,7 +119,7 @@ fn act(free_play: &mut FreePlay, action: Action) -> Outcome {
     Ok(Response::Acted)
 }
 
-pub(super) fn is_offered(free_play: &FreePlay, step: &Step) -> bool {
+fn is_offered(free_play: &FreePlay, step: &Step) -> bool {
     free_play.picture().table.advice.offer.as_ref().is_some_and(|offer| offer.step == *step)
 }
 
@@ -132,8 +132,7 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
         Step::Give(command) => act(free_play, Action::Give(command)),
         Step::GiveAll(commands) => free_play.give_all(commands).map(|()| Response::Acted),
         Step::WriteTwice(file) => free_play.write_twice(&file).map(|()| Response::Acted),
-        Step::Rescue(rescue) => undo(free_play, Some(rescue)),
-        Step::UndoKill if free_play.is_last_action_captioned() => undo(free_play, None),
+        Step::Rescue(rescue) => free_play.undo(Some(rescue)).map(|()| Response::Nothing),
         Step::UndoKill => free_play.undo_kill().map(|()| Response::Acted),
         Step::BackToNow => {
             free_play.seek_share(1.0);
@@ -161,12 +160,4 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
             Ok(Response::Show(Dialog::Sheet(sheet)))
         }
     }
-}
-
-fn undo(free_play: &mut FreePlay, rescue: Option<Rescue>) -> Outcome {
-    if free_play.is_last_action_captioned() {
-        return Ok(Response::Show(Dialog::Sheet(Sheet::Undo(rescue))));
-    }
-    free_play.undo(rescue)?;
-    Ok(Response::Nothing)
 }

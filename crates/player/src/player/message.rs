@@ -92,8 +92,6 @@ pub(crate) enum StoryMessage {
     Vary(Option<usize>),
     /// Replays the run with other settings.
     Set(Vec<Override>),
-    /// Takes back the last action, although it has a caption.
-    UndoAnyway,
     /// Sends two sample writes at once.
     WriteTwice,
 }

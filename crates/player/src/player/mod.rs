@@ -19,9 +19,9 @@ mod switch;
 pub(crate) mod task;
 #[cfg(test)]
 mod tests;
+mod turn;
 
 use replicarium_engine::text::listed;
-use replicarium_table::advice::Step;
 use replicarium_table::backup;
 use replicarium_table::grid::request::Request;
 
@@ -35,6 +35,7 @@ use self::response::{Outcome, Response};
 use self::search::Search;
 use self::story::{MakeTable, Narration, Story};
 use self::task::{Decision, Task, Tasks};
+use self::turn::Turn;
 use crate::action::Action;
 use crate::free_play::FreePlay;
 use crate::free_play::saved::{Record, Saved};
@@ -124,7 +125,8 @@ impl Player {
     }
 
     pub(crate) fn wants_story_table(&self) -> bool {
-        self.options().table && self.mode.story().is_some_and(Story::fits_table)
+        let is_wanted = |story: &Story| self.options().table || (story.prefers_table() && !self.options().keeps_stage);
+        self.mode.story().is_some_and(|story| is_wanted(story) && story.fits_table())
     }
 
     pub(crate) fn awaits_narration(&self) -> bool {
@@ -174,8 +176,12 @@ impl Player {
             self.context.notice = None;
             self.context.idle_ms = 0.0;
         }
+        let turn = Turn::begin(&message, &self.mode);
         let outcome = self.ask_or_handle(message);
         self.respond(outcome);
+        if let Some(report) = turn.and_then(|turn| turn.finish(&self.mode)) {
+            self.context.report(report);
+        }
         self.continue_after_download();
         self.assign_attacker();
         self.refresh();
@@ -243,6 +249,9 @@ impl Player {
                 self.continue_opening();
                 if let Mode::FreePlay(free_play) = &mut self.mode {
                     free_play::pausing_if_fleeting(free_play, &mut self.context, FreePlay::show_verdicts);
+                }
+                if let Mode::Story(story) | Mode::Failure(story) = &mut self.mode {
+                    story.show_verdicts();
                 }
                 self.continue_attack();
             }
@@ -397,16 +406,11 @@ impl Player {
 
     fn confirm(&mut self) -> Outcome {
         let Some(Dialog::Sheet(sheet)) = self.dialog.take() else { return Ok(Response::Nothing) };
-        match (sheet, &mut self.mode) {
-            (Sheet::Restore(preview), _) => self.carry_out(Decision::Restore(preview)),
-            (Sheet::Replace(_), _) => Ok(Response::Start(Task::ReplaceBackup)),
-            (Sheet::Undo(None), Mode::FreePlay(free_play)) if free_play::is_offered(free_play, &Step::UndoKill) => {
-                free_play.undo_kill().map(|()| Response::Nothing)
-            }
-            (Sheet::Undo(rescue), Mode::FreePlay(free_play)) => free_play.undo(rescue).map(|()| Response::Nothing),
-            (Sheet::Undo(_), _) => self.update_story(StoryMessage::UndoAnyway),
-            (Sheet::Leave { message, .. }, _) => self.handle(*message),
-            (Sheet::Recap | Sheet::WebsiteRecap, _) => Ok(Response::Nothing),
+        match sheet {
+            Sheet::Restore(preview) => self.carry_out(Decision::Restore(preview)),
+            Sheet::Replace(_) => Ok(Response::Start(Task::ReplaceBackup)),
+            Sheet::Leave { message, .. } => self.handle(*message),
+            Sheet::Recap | Sheet::WebsiteRecap => Ok(Response::Nothing),
         }
     }
 

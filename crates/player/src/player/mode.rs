@@ -52,6 +52,12 @@ impl Mode {
         self.free_play().is_some_and(FreePlay::can_undo) || self.story().is_some_and(|story| story.run().can_undo())
     }
 
+    /// Whether a demo's author has captioned what the last action led to.
+    pub(super) fn is_last_action_captioned(&self) -> bool {
+        self.free_play().is_some_and(FreePlay::is_last_action_captioned)
+            || self.story().is_some_and(|story| story.run().is_last_action_captioned())
+    }
+
     pub(crate) fn can_redo(&self) -> bool {
         self.free_play().is_some_and(FreePlay::can_redo) || self.story().is_some_and(|story| story.run().can_redo())
     }

@@ -1,30 +1,29 @@
 //! A session as the simple view plays it: paced by its messages and captions, and at rest when nothing is left to see.
 
+mod actions;
+mod captions;
 mod motion;
 mod takeover;
+mod verdicts;
 
-use std::mem::{Discriminant, discriminant};
+use std::mem::Discriminant;
 
 use replicarium_engine::sim::{OperationId, Span, Time};
-use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
-use replicarium_scenario::{Highlight, Scenario};
-use replicarium_session::{ExpectationResult, Fulfilment, Session};
+use replicarium_engine::world::{MessageKind, MessageView, Traffic, View};
+use replicarium_scenario::Highlight;
+use replicarium_session::Session;
 use replicarium_stage::requests::{Comparison, EarlierRun, Strip};
 use replicarium_stage::scene::{Detail, Scene};
 use replicarium_table::caption::{Caption, Topic};
 use replicarium_table::verdicts::Verdicts;
 
-use crate::action::Action;
+use self::verdicts::Trials;
 use crate::history::{HistoryPanel, Judge};
 use crate::pace::Pace;
-use crate::settings;
-use crate::story::{Beat, Narrator, caption};
+use crate::story::{Beat, Narrator};
 use crate::tally::{Tally, tally};
 use crate::timeline::{JUMPS_LIMIT, Timeline, planned_end};
 use crate::undo::{RedoStack, UndoStack};
-
-/// A caption of a kind that was shown before stays for half its reading time, but at least this long.
-const REPEATED_MS: f64 = 1_500.0;
 
 /// What a lesson leaves out, because it has its own captions or hasn't introduced it yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -78,6 +77,7 @@ pub struct Run {
     narrator: Narrator,
     view: View,
     verdicts: Verdicts,
+    trials: Trials,
     shown: Shown,
     /// The messages that are drawn.
     messages: Vec<MessageView>,
@@ -154,6 +154,7 @@ impl Run {
             glance_ms: 0.0,
             judge: None,
             verdicts: Verdicts::default(),
+            trials: Trials::InFrame,
             detail: Detail::default(),
             highlight: None,
             target: None,
@@ -204,15 +205,6 @@ impl Run {
         let own = earlier.scene().requests.clone().map(|strip| EarlierRun { title: title.clone(), strip });
         self.shown.comparison.earlier = own.or_else(|| even_earlier.clone());
         self
-    }
-
-    /// Gives each hidden caption just enough time for a glance, because the owner shows them after all.
-    pub fn narrate_briefly(&mut self) {
-        if self.is_steady() {
-            return;
-        }
-        self.glance_ms = REPEATED_MS;
-        self.unread_ms = self.unread_ms.max(REPEATED_MS);
     }
 
     /// When the event that the caption reports happened.
@@ -353,15 +345,6 @@ impl Run {
         self.is_caption_current() && self.timeline().is_at_end()
     }
 
-    /// Whether there is an action to take back.
-    pub(crate) fn can_undo(&self) -> bool {
-        !self.before_actions.is_empty()
-    }
-
-    pub(crate) fn can_redo(&self) -> bool {
-        !self.undone.is_empty()
-    }
-
     pub(crate) fn verdicts(&self) -> &Verdicts {
         &self.verdicts
     }
@@ -378,7 +361,7 @@ impl Run {
 
     fn refresh_view(&mut self) {
         self.view = self.session.view();
-        self.verdicts = self.verdicts.updated(&self.session, &self.view);
+        self.update_verdicts();
         let session = &self.session;
         let view = &self.view;
         let detail = Detail::for_story(session);
@@ -413,142 +396,6 @@ impl Run {
             // A background workload would leave its messages hanging.
             self.messages.clear();
         }
-    }
-
-    fn write_caption(&mut self) {
-        let caption = self.answer().unwrap_or_else(|| {
-            // The opening's sentence may be about what the story has not come to yet.
-            let beat = match self.narrator.beat() {
-                Beat::Opening if self.has_left_story => &Beat::Summary,
-                beat => beat,
-            };
-            self.narrator.with_texts(caption(beat, &self.session, &self.view, &self.verdicts), &self.session)
-        });
-        if caption != self.caption {
-            self.written_ms = 0.0;
-        }
-        self.caption = caption;
-    }
-
-    /// A variation's answer, once the run has confirmed it without any action by the visitor.
-    fn answer(&self) -> Option<Caption> {
-        if !self.is_over() || self.session.given() != 0 {
-            return None;
-        }
-        let tried = self.session.scenario().tried()?;
-        let is_met = |result: &ExpectationResult| result.fulfilment == Fulfilment::Met;
-        let is_true = !settings::is_changed(self.session.scenario())
-            && (self.is_built_in_run() || self.session.check_expectations().iter().all(is_met));
-        (is_true && !tried.answer.is_empty()).then(|| Caption::plain(Topic::Summary, &tried.answer))
-    }
-
-    /// Whether this is a built-in scenario or variation under its own seed. The tests check all expectations of those,
-    /// so the front page needs no download to check them.
-    fn is_built_in_run(&self) -> bool {
-        let scenario = self.session.scenario();
-        let built_in = scenario.as_written().ok().filter(Scenario::is_built_in);
-        let built_in = built_in.and_then(|built_in| built_in.varied(scenario.variation).ok());
-        let seed = scenario.tried().and_then(|tried| tried.seed).unwrap_or(scenario.seed);
-        self.session.seed() == seed && built_in.as_ref() == Some(scenario)
-    }
-
-    fn show_beat(&mut self) {
-        self.captioned_at = self.narrator.at();
-        self.beat = self.narrator.number();
-        self.refresh_view();
-        self.write_caption();
-        let beat = self.narrator.beat();
-        let is_key = matches!(beat, Beat::Failure(..) | Beat::Update { after_ack: true, .. });
-        let is_routine = (!is_key || self.narrator.has_elections()) && !self.narrator.is_lasting();
-        let is_repeated = self.seen.contains(&discriminant(beat));
-        if !is_repeated {
-            self.seen.push(discriminant(beat));
-        }
-        if self.hidden.captions {
-            self.unread_ms = self.glance_ms;
-            return;
-        }
-        let reading_ms = self.caption.reading_ms();
-        self.unread_ms = if is_repeated && is_routine { (reading_ms / 2.0).max(REPEATED_MS) } else { reading_ms };
-    }
-
-    /// Shows the present at once, whether the last caption has been read or not.
-    fn show_now(&mut self) {
-        if self.unread_ms > 0.0 {
-            self.seen.pop();
-        }
-        self.narrator = Narrator::new(&self.session);
-        self.beat = self.narrator.number();
-        self.extend_horizon();
-        self.show_beat();
-    }
-
-    /// Carries out a visitor's action. In the past, it replaces what the visitor did later.
-    ///
-    /// # Errors
-    /// If the engine refuses it; nothing changes then.
-    pub fn act(&mut self, action: Action) -> Result<(), CommandError> {
-        self.apply(action.command(&self.session, &self.view))
-    }
-
-    /// Applies a command as an action of the visitor.
-    ///
-    /// # Errors
-    /// If the engine refuses it; nothing changes then.
-    pub fn apply(&mut self, command: Command) -> Result<(), CommandError> {
-        self.apply_all([command]).map(drop)
-    }
-
-    /// Applies commands as one action, and returns the operation that the last one starts.
-    fn apply_all(&mut self, commands: impl IntoIterator<Item = Command>) -> Result<Option<OperationId>, CommandError> {
-        let before = self.session.clone();
-        // Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
-        if self.narrator.at() == self.session.now() && self.narrator.number() > 0 {
-            self.session.advance(self.session.now() + Span::from_micros(1));
-        }
-        let applied = commands.into_iter().try_fold(None, |_, command| self.session.apply(command));
-        if applied.is_err() {
-            self.session = before;
-            // The picture may be waiting for its caption, and not show the reason yet.
-            if !self.is_caption_current() {
-                self.show_now();
-            }
-            return applied;
-        }
-        self.before_actions.push(before.now(), before);
-        self.undone = RedoStack::default();
-        self.horizon = planned_end(&self.session);
-        self.show_now();
-        applied
-    }
-
-    pub(crate) fn mark_captioned(&mut self) {
-        self.before_actions.mark_captioned(self.session.now());
-    }
-
-    /// Whether an undo would take back something that a caption describes.
-    pub(crate) fn is_last_action_captioned(&self) -> bool {
-        self.before_actions.is_last_captioned()
-    }
-
-    /// Takes back the last action.
-    pub fn undo(&mut self) {
-        if let Some(before) = self.before_actions.undo(&mut self.undone, || self.session.clone()) {
-            self.show_session(before);
-        }
-    }
-
-    pub(crate) fn redo(&mut self) {
-        if let Some(after) = self.before_actions.redo(&mut self.undone) {
-            self.show_session(after);
-        }
-    }
-
-    fn show_session(&mut self, session: Session) {
-        self.session = session;
-        self.awaited = None;
-        self.horizon = planned_end(&self.session);
-        self.show_now();
     }
 
     /// Goes to a place on the timeline, from 0 to 1.

@@ -39,6 +39,9 @@ impl Run {
 
     /// Advances by one frame, but stops virtual time at `limit`.
     pub(super) fn tick_until(&mut self, frame_ms: f64, limit: Time) {
+        if self.awaits_verdicts() {
+            return;
+        }
         self.unread_ms -= frame_ms;
         self.written_ms += frame_ms;
         if self.is_caption_current() {
@@ -55,7 +58,7 @@ impl Run {
             let step = self.pace.step(frame_ms, moment);
             self.advance((now + step).min(self.horizon).min(limit));
         }
-        if !self.is_caption_current() && self.unread_ms <= 0.0 {
+        if !self.is_caption_current() && self.unread_ms <= 0.0 && !self.awaits_verdicts() {
             self.show_beat();
         }
     }
@@ -158,23 +161,27 @@ impl Run {
             }
         }
         self.extend_horizon();
-        if !self.is_caption_current() {
-            // The picture waits with the caption, and `show_beat` brings both up to date.
+        self.stop_for_verdicts();
+        if !self.is_caption_current() || self.awaits_verdicts() {
+            // The picture waits for the caption or the verdicts.
             self.view = self.session.view();
             return;
         }
-        let is_ending = self.is_over();
         // A lost message fades without any further event.
-        if has_changed || is_ending || self.messages.iter().any(|message| message.arrives <= self.session.now()) {
-            self.refresh_view();
-            // A summary under a workload would change too often to be read.
-            let is_due = self.caption.topic != Topic::Summary || self.written_ms >= self.caption.reading_ms();
-            if is_due || is_ending {
-                self.write_caption();
-            }
+        if has_changed || self.is_over() || self.messages.iter().any(|message| message.arrives <= self.session.now()) {
+            self.show_change();
         } else if self.session.events().len() > events && self.shows_waits() {
             // A heartbeat refills a timeout, and a request joins a queue.
             self.refresh_view();
+        }
+    }
+
+    pub(super) fn show_change(&mut self) {
+        self.refresh_view();
+        // A summary under a workload would change too often to be read.
+        let is_due = self.caption.topic != Topic::Summary || self.written_ms >= self.caption.reading_ms();
+        if is_due || self.is_over() {
+            self.write_caption();
         }
     }
 

@@ -20,9 +20,9 @@ use crate::demo::fingerprint::Fingerprints;
 use crate::demo::omission::Omission;
 use crate::overview::Narrated as _;
 
-const KILL: Command = Command::Kill { server: ServerId(1) };
+pub(super) const KILL: Command = Command::Kill { server: ServerId(1) };
 
-fn export(session: &Session, draft: &Draft) -> Result<Export, ExportError> {
+pub(super) fn export(session: &Session, draft: &Draft) -> Result<Export, ExportError> {
     let mut exporter = Exporter::new(session, draft);
     loop {
         if let Some(export) = exporter.step(|| true)? {
@@ -31,24 +31,24 @@ fn export(session: &Session, draft: &Draft) -> Result<Export, ExportError> {
     }
 }
 
-fn open(text: &str) -> Session {
+pub(super) fn open(text: &str) -> Session {
     let scenario = Arc::new(Scenario::parse("mine.toml", text).unwrap());
     Session::new(&scenario, scenario.seed)
 }
 
-fn wait(session: &mut Session, milliseconds: u64) {
+pub(super) fn wait(session: &mut Session, milliseconds: u64) {
     session.advance(session.now() + Span::from_millis(milliseconds));
 }
 
-fn free_play() -> Session {
+pub(super) fn free_play() -> Session {
     Session::new(&Arc::new(Scenario::free_play()), 61)
 }
 
-fn write(file: &str, bytes: &[u8]) -> Command {
+pub(super) fn write(file: &str, bytes: &[u8]) -> Command {
     Command::Write { file: file.to_owned(), content: Content::new(bytes), placement: Placement::EveryServer }
 }
 
-fn captions(session: &Session) -> Vec<String> {
+pub(super) fn captions(session: &Session) -> Vec<String> {
     session.steps().iter().map(StoryStep::text).collect()
 }
 
@@ -78,7 +78,7 @@ fn fails_round_trip(session: &Session) -> bool {
     catch_unwind(AssertUnwindSafe(|| round_trip(session))).is_err()
 }
 
-fn act_at_random(session: &mut Session, random: &mut Random, commands: usize) {
+pub(super) fn act_at_random(session: &mut Session, random: &mut Random, commands: usize) {
     for _ in 0..commands {
         let copies = CopyCount::Exactly(random.pick(&[1, 2, 3]));
         let command = match session.ledger().rows.first() {

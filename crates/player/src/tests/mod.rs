@@ -16,6 +16,7 @@ mod sites;
 mod steps;
 mod systems;
 mod takeover;
+mod undone;
 mod verdicts;
 
 use std::sync::Arc;

@@ -158,3 +158,54 @@ fn a_variation_has_its_own_opening_and_answer_and_names_writes_by_their_values()
         assert!(!["Yes.", "No."].iter().any(|word| tried.answer.starts_with(word)), "{}", tried.answer);
     }
 }
+
+#[test]
+fn a_step_has_the_same_picture_at_any_pace() {
+    let scenario = Scenario::by_slug("ack-all-window").unwrap();
+    let pictures = |frames_per_step: usize| {
+        let (mut story, mut run) = open(scenario).unwrap();
+        let mut pictures = Vec::new();
+        for index in 0..story.steps().len() {
+            story.go_to(&mut run, index, true);
+            for _ in 0..frames_per_step {
+                story.tick(&mut run, FRAME_MS);
+            }
+            pictures.push(run.shown().comparison.clone());
+        }
+        pictures
+    };
+    let patient = pictures(300);
+    assert!(patient.iter().any(|comparison| comparison.earlier.is_some()));
+    assert!(pictures(1) == patient);
+    for (index, expected) in patient.iter().enumerate() {
+        let (mut story, mut run) = open(scenario).unwrap();
+        story.go_to(&mut run, index, false);
+        assert!(run.shown().comparison == *expected, "a jump to step {index}");
+    }
+}
+
+#[test]
+fn a_frame_of_a_story_in_the_table_runs_no_trial() {
+    let (mut story, mut run) = open(&parse(
+        r#"version = 2
+        services = [{ name = "web", instances = 2 }]
+        at = [{ time = "1 s", kill = "S1" }]
+        step = [{ text = "a", time = "0 s" }, { text = "b", time = "3 s" }]"#,
+    ))
+    .unwrap();
+    run.defer_verdicts(true);
+    story.go_to(&mut run, 1, true);
+    let mut stops = 0;
+    loop {
+        let tried_at = run.verdicts().tried_at();
+        story.tick(&mut run, FRAME_MS);
+        if !story.is_moving() {
+            break;
+        }
+        assert_eq!(run.verdicts().tried_at(), tried_at);
+        stops += usize::from(run.awaits_verdicts());
+        run.show_verdicts();
+        assert!(run.verdicts().are_current(run.session()));
+    }
+    assert!(stops > 0);
+}

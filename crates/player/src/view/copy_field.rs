@@ -30,7 +30,7 @@ pub(super) fn Field(Props { id, label, text }: &Props) -> Html {
         })
     };
     html! {
-        <div class="field">
+        <div class="copy-field">
             <label for={*id}>{ *label }</label><span role="status">{ *outcome }</span>
             <textarea id={*id} readonly=true rows={if *id == "link" { "1" } else { "3" }} value={text.clone()}
                 data-testid={format!("share-{id}")} ref={field} />

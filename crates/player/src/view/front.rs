@@ -5,6 +5,7 @@ use std::sync::Arc;
 use gloo::events::EventListener;
 use replicarium_engine::sim::Time;
 use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use replicarium_stage::style::Icon;
 use replicarium_table::opening::NOT_LOADED;
 use replicarium_table::origin;
@@ -22,7 +23,7 @@ use super::player::PlayerView;
 use super::player::story::STAGE;
 use super::save::Save;
 use super::saved_run::SavedRun;
-use super::share::{Host, OwnDemo, Page, RunSnapshot};
+use super::share::{Host, Page, RunSnapshot};
 use super::shared_run::SharedRun;
 use super::update::{self, Retry};
 use super::{loading, presenting, saved_run, share};
@@ -35,6 +36,7 @@ use crate::player::message::{FreePlayMessage, RunMessage};
 use crate::player::story::Story;
 use crate::source::{STORIES, Source};
 use crate::subject::is_table_story;
+use crate::walkthrough::Walkthrough;
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
 const WEBSITE_ROUTE: &str = "#/website";
@@ -53,8 +55,16 @@ pub(crate) const BUTTONS: [Button; 11] = [
     Button::Replay,
 ];
 
-type DrawSharing = fn(share::Props) -> Html;
-part!(SHARING: DrawSharing in sharing = super::style::with_styles(with_reader(share::draw as DrawSharing)));
+#[derive(Clone, Copy)]
+struct Sharing {
+    draw: fn(share::Props) -> Html,
+    keep_undone: fn(&Session, &Session),
+}
+
+part!(SHARING: Sharing in sharing = super::style::with_styles(with_reader(Sharing {
+    draw: share::draw,
+    keep_undone: share::keep_undone,
+})));
 
 pub(crate) enum Message {
     Routed,
@@ -79,10 +89,9 @@ pub(crate) enum Message {
 pub(crate) enum Sheet {
     About(Arc<Scenario>),
     Share(Page, Option<RunSnapshot>),
+    /// The handout of the page's own demo.
     Handout {
         prints_at_once: bool,
-        /// Without one, it is that of the page's demo.
-        own: Option<OwnDemo>,
     },
     Warning(String),
     /// The address of the run that this tab has in the lab.
@@ -208,7 +217,9 @@ impl Component for Front {
                 let snapshot = self.run.read(|player| {
                     let mode = player.mode();
                     let is_table = mode.table().is_some();
-                    Some(RunSnapshot::new(mode.session()?, mode.caption()?.text(), is_table))
+                    let steps = mode.story().and_then(Story::walkthrough).filter(|_| page != Page::Caption);
+                    let session = steps.and_then(Walkthrough::behind_undone_run).or(mode.session())?;
+                    Some(RunSnapshot::new(session, mode.caption()?.text(), is_table))
                 });
                 self.sheet = Some(Sheet::Share(page, snapshot.flatten()));
             }
@@ -239,7 +250,7 @@ impl Component for Front {
                         if self.is_demo() {
                             <div class="presenting">
                                 { presenting::full_screen_button(&self.root) }
-                                { presenting::handout_button("handout-open", &open_handout(ctx, false)) }
+                                { presenting::handout_button(&open_handout(ctx, false)) }
                             </div>
                         }
                         if self.example().is_none() && !address::is_route(&self.fragment) {
@@ -394,6 +405,14 @@ impl Front {
             Options { is_front: true, has_usual_buttons: true, step, table, ..Options::in_page(source, buttons) };
         let report = ctx.link().batch_callback(|report| match report {
             Report::MakeDemo => Some(Message::Share(Page::Caption)),
+            Report::Undone { before, after } => {
+                wasm_bindgen_futures::spawn_local(async move {
+                    if let Ok(sharing) = SHARING.load().await {
+                        (sharing.keep_undone)(&before, &after);
+                    }
+                });
+                None
+            }
             Report::Ready => Some(Message::Ready),
             Report::Error(error) => Some(Message::Failed(error)),
             _ => None,
@@ -410,9 +429,7 @@ impl Front {
                 (scenario.title.clone(), examples.map_or_else(wait, |examples| (examples.about)(scenario)))
             }
             Sheet::Share(page, run) => (page.title().to_owned(), self.sharing(ctx, *page, run.clone())),
-            Sheet::Handout { prints_at_once, own } => {
-                (handout::TITLE.to_owned(), self.handout(ctx, *prints_at_once, own.clone()))
-            }
+            Sheet::Handout { prints_at_once } => (Page::Handout.title().to_owned(), self.handout(ctx, *prints_at_once)),
             Sheet::Warning(text) => ("Open the lab".to_owned(), html! { <p>{ text.clone() }</p> }),
             Sheet::LabRun(address) => ("Open the lab".to_owned(), self.choice_of_run(ctx, address)),
         };
@@ -421,19 +438,12 @@ impl Front {
         html! { <Dialog key="dialog" {title} {class} {is_form} {closed}>{ content }</Dialog> }
     }
 
-    fn handout(&self, ctx: &Context<Self>, prints_at_once: bool, own: Option<OwnDemo>) -> Html {
-        let Some(draw) = HANDOUT.get() else {
+    fn handout(&self, ctx: &Context<Self>, prints_at_once: bool) -> Html {
+        let Some(part) = HANDOUT.get() else {
             return loading::wait_for(&HANDOUT, ctx.link().callback(|()| Message::Loaded));
         };
-        if let Some(OwnDemo { link, is_table, title, slug }) = own {
-            if STORIES.get().is_none() {
-                return loading::wait_for(&STORIES, ctx.link().callback(|()| Message::Loaded));
-            }
-            let demo = Options { table: is_table, ..Options::in_page(Source::Link(link), Vec::new()) };
-            return draw(handout::Props { demo, title, slug, prints_at_once });
-        }
         let Some(demo) = self.run.read(|player| player.options().clone()) else { return Html::default() };
-        draw(handout::Props { demo, title: self.title().to_owned(), slug: self.run.slug(), prints_at_once })
+        (part.draw)(handout::Props { demo, prints_at_once, is_in_frame: false })
     }
 
     fn choice_of_run(&self, ctx: &Context<Self>, address: &str) -> Html {
@@ -451,52 +461,35 @@ impl Front {
 
     fn sharing(&self, ctx: &Context<Self>, page: Page, run: Option<RunSnapshot>) -> Html {
         let link = ctx.link();
-        let shared = self.run.clone();
-        let is_demo = self.is_demo();
-        let open = link.callback(|own| Message::Open(Some(Sheet::Handout { prints_at_once: false, own })));
-        let pictures = Callback::from(move |own: Option<OwnDemo>| {
-            let has_steps = own.is_some() || is_demo;
-            let subject = if own.is_some() {
-                "A picture of each step of your demo"
-            } else {
-                "A picture of each step of this page's demo"
-            };
-            html! {
+        let exports = html! { <Save run={self.run.clone()} /> };
+        if address::is_route(&self.fragment) {
+            let text = location().and_then(|location| location.href().ok()).unwrap_or_default();
+            return html! {
                 <>
-                    <Save run={shared.clone()} />
-                    if has_steps {
-                        <div class="save-row"><p>{ subject }</p>{ presenting::handout_button("share-handout", &open.reform(move |_| own.clone())) }</div>
-                    }
+                    <Field id="link" label="A link to this answer, without any pasted text" {text} />
+                    if run.is_some() { { exports } }
                 </>
-            }
-        });
-        let content = match (run, SHARING.get()) {
+            };
+        }
+        match (run, SHARING.get()) {
             (None, _) => html! { <p>{ "There is no run to share." }</p> },
             (Some(_), None) => loading::wait_for(&SHARING, link.callback(|()| Message::Loaded)),
-            (Some(run), Some(draw)) => draw(share::Props {
+            (Some(run), Some(sharing)) => (sharing.draw)(share::Props {
                 page,
                 host: Host::Front,
                 run,
                 open: link.callback(Message::Share),
                 close: link.callback(|()| Message::Open(None)),
                 advance: link.callback(Message::Advance),
-                pictures,
+                exports,
+                page_handout: self.is_demo().then(|| open_handout(ctx, false)),
             }),
-        };
-        html! {
-            <>
-                if page == Page::Share && address::is_route(&self.fragment) {
-                    <Field id="address" label="The address of these settings, without any pasted text"
-                        text={location().and_then(|location| location.href().ok()).unwrap_or_default()} />
-                }
-                { content }
-            </>
         }
     }
 }
 
 fn open_handout<T>(ctx: &Context<Front>, prints_at_once: bool) -> Callback<T> {
-    ctx.link().callback(move |_| Message::Open(Some(Sheet::Handout { prints_at_once, own: None })))
+    ctx.link().callback(move |_| Message::Open(Some(Sheet::Handout { prints_at_once })))
 }
 
 fn failure(error: String) -> Html {

@@ -12,7 +12,7 @@ mod exercise_table;
 pub mod file;
 mod file_draft;
 pub(crate) mod front;
-mod handout;
+pub(crate) mod handout;
 mod history;
 pub mod keyboard;
 mod lab_link;

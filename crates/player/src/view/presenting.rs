@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::handout;
+use super::share::Page;
 
 /// None where the browser has no full screen, as on an iPhone. The style sheet shows the label that applies.
 pub(super) fn full_screen_button(page: &NodeRef) -> Option<Html> {
@@ -28,10 +28,10 @@ pub(super) fn full_screen_button(page: &NodeRef) -> Option<Html> {
     })
 }
 
-pub(super) fn handout_button(test_id: &'static str, onclick: &Callback<MouseEvent>) -> Html {
+pub(super) fn handout_button(onclick: &Callback<MouseEvent>) -> Html {
     html! {
-        <button type="button" class="open-handout" title={handout::TITLE} data-testid={test_id} {onclick}>
-            { icon("M4 6V2h8v4M4 12H1.5V6h13v6H12M4 9.5h8v5H4z") }<span>{ handout::TITLE }</span>
+        <button type="button" class="open-handout" title={Page::Handout.title()} data-testid="handout-open" {onclick}>
+            { icon("M4 6V2h8v4M4 12H1.5V6h13v6H12M4 9.5h8v5H4z") }<span>{ Page::Handout.title() }</span>
         </button>
     }
 }

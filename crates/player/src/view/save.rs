@@ -146,7 +146,7 @@ pub(super) fn Save(Props { run, notify }: &Props) -> Html {
         <div class="save" {onkeydown} {onfocusout}>
             <button type="button" class="is-quiet" data-testid="save" aria-expanded={is_shown.to_string()} ref={toggle}
                 onclick={move |_| is_open.set(!is_shown)}>{ "Save" }</button>
-            <div class="menu save-menu" hidden={!is_shown} {onmousedown}>{ buttons(&saver(run, done)) }</div>
+            <div class="menu" hidden={!is_shown} {onmousedown}>{ buttons(&saver(run, done)) }</div>
         </div>
     }
 }

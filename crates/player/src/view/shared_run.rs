@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use replicarium_session::Session;
 use replicarium_stage::export::Drawing;
+use replicarium_table::origin;
 use yew::Callback;
 
 use crate::parts::{Download, NotLoaded};
@@ -44,7 +45,7 @@ impl SharedRun {
 
     /// The beginning of the names of its files.
     pub(super) fn slug(&self) -> String {
-        self.session(|session| session.scenario().slug.clone()).unwrap_or_default()
+        self.session(|session| origin::file_stem(session).to_owned()).unwrap_or_default()
     }
 
     pub(crate) fn story<T>(&self, read: impl FnOnce(&Story) -> T) -> Option<T> {

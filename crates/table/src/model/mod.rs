@@ -213,13 +213,10 @@ pub fn summary(session: &Session) -> String {
     }
     // The visitor's own files are the newest.
     names.reverse();
-    names.splice(..0, session.world().service_names().map(crate::grid::service::noun));
-    if names.is_empty() { servers } else { format!("{servers} with {}", named_first(&names)) }
-}
-
-fn named_first(names: &[String]) -> String {
-    match names {
-        [first, rest @ ..] if rest.len() > 2 => format!("{first} and {} other files", rest.len()),
-        _ => replicarium_engine::text::listed(names),
+    let mut parts: Vec<String> = session.world().service_names().map(crate::grid::service::noun).collect();
+    match &names[..] {
+        [first, rest @ ..] if rest.len() > 2 => parts.extend([first.clone(), format!("{} other files", rest.len())]),
+        _ => parts.extend(names),
     }
+    if parts.is_empty() { servers } else { format!("{servers} with {}", replicarium_engine::text::listed(&parts)) }
 }

@@ -9,7 +9,7 @@ mod steps;
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Content, Span};
-use replicarium_scenario::{Scenario, ScenarioError};
+use replicarium_scenario::{Scenario, ScenarioError, ScenarioView};
 use replicarium_session::Session;
 use replicarium_stage::scene::Topology;
 use replicarium_table::Table;
@@ -20,7 +20,6 @@ use replicarium_table::origin::has_visitors_backup;
 use self::own_files::OwnWrite;
 use self::report::Drawn;
 use super::context::Context;
-use super::dialog::{Dialog, Sheet};
 use super::effect::Report;
 use super::message::{Message, Move, RunMessage, StoryMessage};
 use super::response::{Outcome, Response};
@@ -41,6 +40,7 @@ pub(crate) struct Narration {
     update: fn(&mut Story, StoryMessage, &mut Context) -> Outcome,
     update_run: fn(&mut Story, RunMessage, &mut Context) -> Outcome,
     discarded_by: fn(&Story, &Message) -> Vec<String>,
+    show_verdicts: fn(&mut Story),
     refresh: fn(&mut Story, Option<MakeTable>, &mut Context),
 }
 
@@ -50,6 +50,7 @@ pub(crate) const NARRATION: Narration = Narration {
     update: Story::handle,
     update_run: Story::handle_run,
     discarded_by: Story::find_discarded,
+    show_verdicts: |story| story.run.show_verdicts(),
     refresh: Story::report_changes,
 };
 
@@ -104,6 +105,15 @@ impl Story {
 
     pub(crate) fn has_backup_controls(&self) -> bool {
         self.table.is_some() && has_visitors_backup(self.run.session())
+    }
+
+    /// Whether its scenario asks for the table.
+    pub(super) fn prefers_table(&self) -> bool {
+        self.run.session().presentation().view == Some(ScenarioView::Table)
+    }
+
+    pub(super) fn show_verdicts(&mut self) {
+        (self.narration.show_verdicts)(self);
     }
 
     pub(super) fn fits_table(&self) -> bool {
@@ -197,7 +207,6 @@ impl Story {
                 }
                 return Ok(Response::Acted);
             }
-            StoryMessage::UndoAnyway => self.undo(context),
         }
         Ok(Response::Nothing)
     }
@@ -228,10 +237,10 @@ impl Story {
                 return self.replay_as(settings::emptied);
             }
             RunMessage::Uploaded(upload) => return self.act(Action::Store(upload.name, upload.content), context),
-            RunMessage::Undo if self.run.is_last_action_captioned() => {
-                return Ok(Response::Show(Dialog::Sheet(Sheet::Undo(None))));
+            RunMessage::Undo => {
+                self.run.undo();
+                context.report(Report::Action("undo", None));
             }
-            RunMessage::Undo => self.undo(context),
             RunMessage::Redo => {
                 self.run.redo();
                 context.report(Report::Action("redo", None));
@@ -245,11 +254,6 @@ impl Story {
             }
         }
         Ok(Response::Nothing)
-    }
-
-    fn undo(&mut self, context: &mut Context) {
-        self.run.undo();
-        context.report(Report::Action("undo", None));
     }
 
     fn act(&mut self, action: Action, context: &mut Context) -> Outcome {

@@ -30,6 +30,10 @@ impl Story {
     }
 
     pub(super) fn report_changes(&mut self, make_table: Option<MakeTable>, context: &mut Context) {
+        self.run.defer_verdicts(make_table.is_some());
+        if self.run.awaits_verdicts() {
+            return context.effects.push(Effect::NextSlice);
+        }
         let table = make_table.map(|make| make(&self.run));
         self.run.limit_rate(table.as_ref().map_or(f64::INFINITY, |table| table.rate_for_events(self.run.session())));
         if std::mem::replace(&mut self.table, table) != self.table {

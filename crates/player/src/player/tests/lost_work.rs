@@ -126,6 +126,9 @@ fn a_discarded_cluster_never_comes_back_through_undo() {
             visitor.open_offered(0).unwrap();
         }
         assert_eq!(written(&visitor), "b");
+        let mut visitor = visitor.reloaded();
+        visitor.send(RunMessage::Undo);
+        assert_eq!(written(&visitor), "", "its own actions can still be undone");
         assert!(!visitor.free_play().can_undo() && !visitor.reloaded().free_play().can_undo());
     }
 }

@@ -1,7 +1,7 @@
 //! A configuration in the page's address: `#/database/kafka?acks=1`.
 
 use replicarium_engine::text::quoted;
-use replicarium_systems::{Configuration, InputState, Reading, System};
+use replicarium_systems::{Configuration, FaultKind, InputState, Reading, System};
 
 const ROUTE: &str = "#/database";
 /// Says that the settings were pasted. The text itself may hold secrets and host names, so it stays out.
@@ -10,6 +10,22 @@ const INPUT_KEY: &str = "input";
 const ASSUMED_KEY: &str = "assumed";
 const INPUT_STATES: [(&str, InputState); 3] =
     [("pasted", InputState::Read), ("unread", InputState::PartlyRead), ("faulty", InputState::Faulty)];
+/// The kind of fault that a pasted status showed.
+const FAULT_KEY: &str = "fault";
+const FAULTS: [(&str, FaultKind); 6] = [
+    ("hanging-commits", FaultKind::HangingCommits),
+    ("refused-writes", FaultKind::RefusedWrites),
+    ("no-leader", FaultKind::NoLeader),
+    ("lag", FaultKind::Lag),
+    ("missing-copies", FaultKind::MissingCopies),
+    ("disk-error", FaultKind::DiskError),
+];
+/// The version that a pasted status showed.
+const SERVER_KEY: &str = "server-version";
+const VERSION_CHARACTERS_LIMIT: usize = 20;
+/// Present if a pasted status didn't show how far the replicas are behind.
+const LAG_KEY: &str = "unknown-lag";
+const UNKNOWN_LAG: &str = "The pasted status didn't show how far the replicas are behind, so a failover may lose more.";
 
 pub(in crate::view) fn is_route(fragment: &str) -> bool {
     fragment.strip_prefix(ROUTE).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?']))
@@ -21,6 +37,10 @@ pub(super) fn write(reading: &Reading) -> String {
     let pairs = configuration.changed().into_iter().chain(input.map(|(word, _)| (INPUT_KEY, *word)));
     let assumed = reading.assumed.join(",");
     let pairs = pairs.chain((input.is_some() && !assumed.is_empty()).then_some((ASSUMED_KEY, assumed.as_str())));
+    let fault = FAULTS.iter().find(|(_, kind)| Some(*kind) == reading.fault_kind());
+    let pairs = pairs.chain(fault.map(|(word, _)| (FAULT_KEY, *word)));
+    let pairs = pairs.chain(reading.observed_version.as_deref().map(|version| (SERVER_KEY, version)));
+    let pairs = pairs.chain(reading.unknown_lag.map(|_| (LAG_KEY, "true")));
     let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
     let separator = if query.is_empty() { "" } else { "?" };
     format!("{ROUTE}/{}{separator}{query}", configuration.system().name())
@@ -38,26 +58,36 @@ pub(super) fn read(fragment: &str) -> Result<Reading, String> {
     let mut configuration = Configuration::new(system);
     let mut input = None;
     let mut assumed = Vec::new();
+    let mut fault = None;
+    let mut observed_version = None;
+    let mut unknown_lag = None;
     for (name, value) in form_urlencoded::parse(query.as_bytes()) {
-        if name == INPUT_KEY {
-            let known = INPUT_STATES.iter().find(|(word, _)| *word == value);
-            input = Some(known.map_or(InputState::PartlyRead, |(_, state)| *state));
-            continue;
+        match &*name {
+            INPUT_KEY => {
+                let known = INPUT_STATES.iter().find(|(word, _)| *word == value);
+                input = Some(known.map_or(InputState::PartlyRead, |(_, state)| *state));
+            }
+            ASSUMED_KEY => assumed = value.split(',').filter_map(|name| Some(system.setting(name)?.name)).collect(),
+            FAULT_KEY => fault = FAULTS.iter().find(|(word, _)| *word == value).map(|(_, kind)| *kind),
+            SERVER_KEY => observed_version = is_version(&value).then(|| value.to_string()),
+            LAG_KEY => unknown_lag = Some(UNKNOWN_LAG),
+            _ => configuration.set(&name, &value).map_err(|error| format!("This address can't be opened: {error}"))?,
         }
-        if name == ASSUMED_KEY {
-            assumed = value.split(',').filter_map(|name| Some(system.setting(name)?.name)).collect();
-            continue;
-        }
-        configuration.set(&name, &value).map_err(|error| format!("This address can't be opened: {error}"))?;
     }
-    Ok(match input {
-        Some(state) => {
-            let mut reading = Reading::without_input(configuration, state);
-            reading.assumed = assumed;
-            reading
-        }
-        None => configuration.into(),
-    })
+    let Some(state) = input else { return Ok(configuration.into()) };
+    let mut reading = Reading::without_input(configuration, state);
+    reading.assumed = assumed;
+    reading.observed_version = observed_version;
+    reading.unknown_lag = unknown_lag;
+    if let Some(kind) = fault {
+        reading.set_fault(kind);
+    }
+    Ok(reading)
+}
+
+fn is_version(text: &str) -> bool {
+    (1..=VERSION_CHARACTERS_LIMIT).contains(&text.len())
+        && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.')
 }
 
 #[cfg(test)]
@@ -95,6 +125,25 @@ mod tests {
             assert_eq!(write(&reloaded), address);
         }
         assert!(read("#/database/redis?input=faulty").unwrap().present_fault.is_some());
+    }
+
+    #[test]
+    fn a_reload_keeps_the_version_the_assumptions_and_the_kind_of_fault() {
+        let statuses = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/released/15777d78/statuses");
+        for entry in std::fs::read_dir(statuses).unwrap() {
+            let text = std::fs::read_to_string(entry.unwrap().path()).unwrap();
+            let mut pasted = replicarium_systems::read_files(&[("status.txt", &text)], None).unwrap();
+            assert!(pasted.observed_version.is_some());
+            assert_eq!(read(&write(&pasted)).unwrap().assumptions(), pasted.assumptions());
+            for (_, kind) in FAULTS {
+                pasted.set_fault(kind);
+                let reloaded = read(&write(&pasted)).unwrap();
+                assert_eq!(reloaded.present_fault, pasted.present_fault);
+                assert_eq!(reloaded.observed_version, pasted.observed_version);
+                assert_eq!(write(&reloaded), write(&pasted));
+            }
+        }
+        assert_eq!(read("#/database/redis?input=pasted&server-version=new").unwrap().observed_version, None);
     }
 
     #[test]

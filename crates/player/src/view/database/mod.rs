@@ -177,10 +177,9 @@ impl Component for Database {
         let to_settings = move |_| reveal(&settings);
         let settings_label =
             if self.reading.configuration.changed().is_empty() { "Default settings ↓" } else { "Your settings ↓" };
-        let basis = if self.reading.observed_version.is_some() {
-            "From your server's status, and"
-        } else {
-            "An estimate until you paste the command's output, from"
+        let basis = match &self.reading.observed_version {
+            Some(version) => format!("From the status of your server, version {version}, and"),
+            None => "An estimate until you paste the command's output, from".to_owned(),
         };
         let before = self.tried.last().map(|(before, _)| before);
         let (verdict, answer) = match &self.search {
@@ -223,7 +222,7 @@ impl Component for Database {
                             if let Ok(search) = &self.search {
                                 <small>
                                     { format!("{basis} a model of {} {}. {} ", system.title(), self.reading.configuration.version(), search.answer().checked) }
-                                    <button type="button" data-testid="limits" onclick={open(Sheet::Limits)}>{ "What it leaves out" }</button>
+                                    <button type="button" class="link" data-testid="limits" onclick={open(Sheet::Limits)}>{ "What it leaves out" }</button>
                                 </small>
                             }
                         </section>

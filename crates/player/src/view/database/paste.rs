@@ -46,7 +46,7 @@ pub(super) fn Paste(Props { accepted }: &Props) -> Html {
     };
     html! {
         <>
-            <div class="field">
+            <div class="copy-field">
                 <label for="pasted">{ "Paste the command's output. A file such as postgresql.conf, my.cnf or a Compose file gives an estimate. The text stays in your browser, and passwords are not kept." }</label>
                 <textarea id="pasted" rows="7" autofocus=true spellcheck="false" autocomplete="off" value={(*pasted).clone()} {oninput} />
             </div>

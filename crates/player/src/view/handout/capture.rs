@@ -24,10 +24,17 @@ pub(super) struct StepPicture {
     pub(super) url: ObjectUrl,
 }
 
+/// A demo as pictures.
+pub(super) struct Pictures {
+    pub(super) title: String,
+    pub(super) slug: String,
+    pub(super) steps: Vec<StepPicture>,
+}
+
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub(super) demo: Options,
-    pub(super) done: Callback<Result<Vec<StepPicture>, String>>,
+    pub(super) done: Callback<Result<Pictures, String>>,
 }
 
 pub(super) enum Message {
@@ -114,7 +121,9 @@ impl Capture {
             let url = ObjectUrl::from(drawing.to_svg());
             self.steps.push(StepPicture { caption: self.caption.clone(), drawing, url });
             if self.steps.len() >= self.step_count {
-                return ctx.props().done.emit(Ok(std::mem::take(&mut self.steps)));
+                let title = self.run.session(|session| session.scenario().title.clone()).unwrap_or_default();
+                let pictures = Pictures { title, slug: self.run.slug(), steps: std::mem::take(&mut self.steps) };
+                return ctx.props().done.emit(Ok(pictures));
             }
             // A player that is out of sight goes to a step without playing the way there.
             self.run.send(PlayerMessage::Visible(false));

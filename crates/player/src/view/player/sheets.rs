@@ -25,7 +25,6 @@ pub(super) fn title(sheet: &Sheet) -> &'static str {
         Sheet::Restore(_) => backup_question::RESTORE_TITLE,
         Sheet::Replace(_) => backup_question::REPLACE_TITLE,
         Sheet::Recap | Sheet::WebsiteRecap => "What you saw",
-        Sheet::Undo(_) => "Undo a captioned action?",
         Sheet::Leave { .. } => "Leave your files behind?",
     }
 }
@@ -46,12 +45,6 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
                 } else {
                     <p class="bad">{ "What you wrote is not saved, and Undo won't bring it back." }</p>
                 }
-            </>
-        },
-        Sheet::Undo(_) => html! {
-            <>
-                <p>{ "A demo is one run without undos. It would leave out the captions that you have added since your last action." }</p>
-                <p>{ "To show both outcomes, share this demo first. Or keep the action, and repeat the story with another file or server." }</p>
             </>
         },
     };

@@ -255,7 +255,7 @@ impl Editor {
                     <label for="demo-title">{ "Title" }</label>
                     <input id="demo-title" type="text" dir="auto" maxlength={TITLE_LIMIT_CHARACTERS.to_string()} data-testid="demo-title"
                         value={self.own.draft.title.clone()} {oninput} />
-                    <button type="button" class="demo-action" data-testid="demo-reset" onclick={ctx.link().callback(|_| Message::Reset)}>{ "Discard my captions" }</button>
+                    <button type="button" class="is-quiet demo-action" data-testid="demo-reset" onclick={ctx.link().callback(|_| Message::Reset)}>{ "Discard my captions" }</button>
                 </div>
                 { self.earlier_run(ctx.props()) }
                 <ol class="demo-steps">{ for self.own.draft.steps.iter().enumerate().map(|(index, step)| self.step(ctx, index, step)) }</ol>
@@ -278,19 +278,20 @@ impl Editor {
         let number = index + 1;
         let id = format!("demo-step-{number}");
         let problem = step.problem(&self.run);
+        let undone = if step.undone_run(&self.run).is_some() { ", before an undo" } else { "" };
         html! {
             <li class="demo-step">
                 <div class="share-row">
-                    <label for={id.clone()}>{ format!("Step {number}, at {}", rounded(step.at)) }</label>
+                    <label for={id.clone()}>{ format!("Step {number}, at {}{undone}", rounded(step.at)) }</label>
                     if problem == Some(StepProblem::RunChanged) {
-                        <button type="button" class="demo-action" data-testid={format!("demo-confirm-{number}")}
+                        <button type="button" class="is-quiet demo-action" data-testid={format!("demo-confirm-{number}")}
                             onclick={ctx.link().callback(move |_| Message::Confirm(index))}>{ "Use it in this run" }</button>
                     }
                     if ctx.props().page == Page::Caption {
-                        <button type="button" class="demo-action" data-testid={format!("demo-move-{number}")}
+                        <button type="button" class="is-quiet demo-action" data-testid={format!("demo-move-{number}")}
                             onclick={ctx.link().callback(move |_| Message::MoveToNow(index))}>{ "Move to now" }</button>
                     }
-                    <button type="button" class="demo-action" aria-label={format!("Remove step {number}")} data-testid={format!("demo-remove-{number}")}
+                    <button type="button" class="is-quiet demo-action" aria-label={format!("Remove step {number}")} data-testid={format!("demo-remove-{number}")}
                         onclick={ctx.link().callback(move |_| Message::Remove(index))}>{ "Remove" }</button>
                 </div>
                 <div class="growing-field" data-text={step.text.clone()}>

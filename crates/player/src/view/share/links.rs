@@ -6,7 +6,7 @@ use replicarium_stage::words::{list, short_name};
 use replicarium_table::origin::suits;
 use yew::prelude::*;
 
-use super::props::{Host, OwnDemo, Props};
+use super::props::{Host, Page, Props};
 use crate::demo::snippet::{Site, Target};
 use crate::options::STORY_SERVERS_LIMIT;
 use crate::view::copy_field::Field;
@@ -29,13 +29,22 @@ fn no_link(error: &LinkError) -> Html {
     html! { <p class="share-warning" data-testid="no-link">{ text }</p> }
 }
 
+fn fits_story(session: &Session) -> bool {
+    session.view().servers.len() <= STORY_SERVERS_LIMIT
+}
+
+fn handout_row(subject: &'static str, open: &Callback<()>) -> Html {
+    html! { <div class="save-row"><p>{ subject }</p>{ Page::Handout.button(&open.reform(drop)) }</div> }
+}
+
 /// The fields for a run as it is.
-pub(super) fn of_run(Props { run, host, pictures, .. }: &Props, demo_controls: Html) -> Html {
+pub(super) fn of_run(props: &Props, demo_controls: Html) -> Html {
+    let Props { run, host, exports, .. } = props;
     let session = &run.session;
     let host = *host;
     let link = match session.to_checked_link() {
         Ok(link) => link,
-        Err(error) => return html! { <>{ no_link(&error) }{ pictures.emit(None) }{ demo_controls }</> },
+        Err(error) => return html! { <>{ no_link(&error) }{ exports.clone() }{ demo_controls }</> },
     };
     let scenario = session.scenario();
     let is_example = scenario.is_built_in() && session.commands().is_empty() && session.seed() == scenario.seed;
@@ -59,7 +68,12 @@ pub(super) fn of_run(Props { run, host, pictures, .. }: &Props, demo_controls: H
             if !big.is_empty() {
                 <p class="share-warning">{ format!("Large files don't fit into a link. It has a placeholder for {}.", list(&big, big.len(), "files")) }</p>
             }
-            <>{ pictures.emit(None) }</>
+            <>{ exports.clone() }</>
+            if let Some(open) = &props.page_handout {
+                { handout_row("A picture of each step of this page's demo", open) }
+            } else if host == Host::Lab && !session.steps().is_empty() && fits_story(session) {
+                { handout_row("A picture of each step of this story", &props.open.reform(|()| Page::Handout)) }
+            }
             { demo_controls }
             { snippets(session, &target) }
         </>
@@ -70,23 +84,16 @@ pub(super) fn of_run(Props { run, host, pictures, .. }: &Props, demo_controls: H
 pub(super) fn of_story(session: &Session, is_table: bool, props: &Props, demo_controls: Html) -> Html {
     let link = match session.to_checked_link() {
         Ok(link) => link,
-        Err(error) => return html! { <>{ no_link(&error) }{ props.pictures.emit(None) }{ demo_controls }</> },
+        Err(error) => return html! { <>{ no_link(&error) }{ props.exports.clone() }{ demo_controls }</> },
     };
     let target = story(link.clone(), is_table);
-    let fits = session.view().servers.len() <= STORY_SERVERS_LIMIT;
+    let fits = fits_story(session);
     let address = if fits { site().link(&target) } else { site().lab_link(&link) };
-    let scenario = session.scenario();
-    let demo = fits.then(|| OwnDemo { link, is_table, title: scenario.title.clone(), slug: scenario.slug.clone() });
     html! {
         <>
-            <Field id="link" label="A link to your demo" text={address.clone()} />
-            <>{ props.pictures.emit(demo) }</>
-            if fits && props.host != Host::Front {
-                <p class="share-note">
-                    { "For a picture of each step or a handout, " }
-                    <a href={address} target="_blank" data-testid="share-open-demo">{ "open your demo" }</a>{ " and press “Save or print”." }
-                </p>
-            }
+            <Field id="link" label="A link to your demo" text={address} />
+            <>{ props.exports.clone() }</>
+            if fits { { handout_row("A picture of each step of your demo", &props.open.reform(|()| Page::Handout)) } }
             { demo_controls }
             { snippets(session, &target) }
         </>
@@ -113,11 +120,21 @@ fn snippets(session: &Session, target: &Target) -> Html {
 
 /// The very figure that the HTML embeds.
 pub(super) fn preview(session: &Session, is_table: bool) -> Html {
+    frame(session, is_table, "", "Your demo as a reader sees it", "demo-frame")
+}
+
+/// The figure's program draws the steps, so the lab needs no copy of it.
+pub(super) fn handout(session: &Session, is_table: bool) -> Html {
+    frame(session, is_table, "&handout", "The steps as pictures", "handout-frame")
+}
+
+fn frame(session: &Session, is_table: bool, parameters: &str, title: &'static str, id: &'static str) -> Html {
     let link = match session.to_checked_link() {
         Ok(link) => link,
         Err(error) => return no_link(&error),
     };
     let theme = web_sys::window().and_then(|window| window.document()?.document_element()?.get_attribute("data-theme"));
-    let src = format!("{}&theme={}", site().frame_address(&story(link, is_table)), theme.as_deref().unwrap_or("auto"));
-    html! { <iframe key={src.clone()} class="demo-frame" title="Your demo as a reader sees it" data-testid="demo-frame" src={src.clone()} /> }
+    let address = site().frame_address(&story(link, is_table));
+    let src = format!("{address}{parameters}&theme={}", theme.as_deref().unwrap_or("auto"));
+    html! { <iframe key={src.clone()} class="demo-frame" {title} data-testid={id} src={src.clone()} /> }
 }

@@ -9,8 +9,8 @@ mod storage;
 
 use yew::prelude::*;
 
-pub use self::props::{Host, OwnDemo, Page, Props, RunSnapshot};
-pub use self::storage::edited_steps;
+pub use self::props::{Host, Page, Props, RunSnapshot};
+pub use self::storage::{edited_steps, keep_undone};
 use super::copy_field::Field;
 
 /// The content of a dialog.
@@ -19,7 +19,7 @@ pub fn draw(props: Props) -> Html {
     let content = match props.page {
         _ if props.host == Host::Exercise => links::of_run(&props, Html::default()),
         Page::Caption | Page::Steps => html! { <editor::Editor {key} ..props /> },
-        Page::Preview | Page::Share => html! { <output::Output {key} ..props /> },
+        Page::Preview | Page::Share | Page::Handout => html! { <output::Output {key} ..props /> },
     };
     html! { <div class="sharing">{ content }</div> }
 }

@@ -20,7 +20,7 @@ pub(super) fn draw(others: &Others, host: Host, switch: &Callback<usize>) -> Htm
         demo(
             draft,
             host,
-            html! { <button type="button" class="demo-action" {onclick}>{ "Edit it in this run" }</button> },
+            html! { <button type="button" class="is-quiet demo-action" {onclick}>{ "Edit it in this run" }</button> },
         )
     };
     let unreadable = |(key, text): &(String, String)| {
@@ -72,5 +72,5 @@ fn download_button(name: String, text: String) -> Html {
     let onclick = move |_| {
         let _ = download(&name, Blob::new(text.as_str()));
     };
-    html! { <button type="button" class="demo-action" {onclick}>{ "Download" }</button> }
+    html! { <button type="button" class="is-quiet demo-action" {onclick}>{ "Download" }</button> }
 }

@@ -45,7 +45,9 @@ fn next_slice(ctx: &Context<Output>) -> NextSlice {
 /// The one omission that a reader of the demo would notice.
 fn replaced_contents(story: &Export) -> Html {
     let replaced = story.omissions.iter().filter(|omission| matches!(omission, Omission::Contents(_)));
-    replaced.map(|omission| html! { <p class="share-warning">{ omission.to_string() }</p> }).collect()
+    replaced
+        .map(|omission| html! { <p class="share-warning" data-testid="share-replaced">{ omission.to_string() }</p> })
+        .collect()
 }
 
 impl Component for Output {
@@ -56,16 +58,17 @@ impl Component for Output {
         let session = &ctx.props().run.session;
         let Loaded { own: Stored { draft, .. }, warning, .. } = storage::load(session);
         let run = Fingerprints::of(session);
+        let has_room = replicarium_table::has_room(&session.view());
+        let is_table = has_room.then_some(draft.is_table.unwrap_or(ctx.props().run.is_table));
         Self {
-            exporter: Exporter::new(session, &draft),
+            exporter: Exporter::new(session, &draft).with_default_view(is_table == Some(true)),
             next: Some(next_slice(ctx)),
             result: None,
             warning,
             steps: draft.steps.len(),
             left_out: draft.steps.iter().filter(|step| step.problem(&run).is_some()).count(),
             wants_steps: true,
-            is_table: replicarium_table::has_room(&session.view())
-                .then_some(draft.is_table.unwrap_or(ctx.props().run.is_table)),
+            is_table,
             status: String::new(),
         }
     }
@@ -84,6 +87,10 @@ impl Component for Output {
                 let mut own = storage::load(&ctx.props().run.session).own;
                 own.draft.is_table = self.is_table;
                 self.warning = storage::save(scenario, &mut own);
+                // The view is part of the scenario.
+                self.exporter = Exporter::new(&ctx.props().run.session, &own.draft);
+                self.result = None;
+                self.next = Some(next_slice(ctx));
             }
             Message::Save => {
                 let Some(Ok(export)) = &self.result else { return false };
@@ -102,6 +109,15 @@ impl Component for Output {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         match props.page {
+            Page::Handout => html! {
+                <>
+                    { self.export().map(replaced_contents) }
+                    { self.export().map(|export| links::handout(&export.session, self.is_table == Some(true))) }
+                    { self.step_warnings() }
+                    { self.progress() }
+                    <div class="share-row demo-footer">{ Page::Share.button(&props.open) }</div>
+                </>
+            },
             Page::Preview => html! {
                 <>
                     { self.story().map(|story| links::preview(&story.session, self.is_table == Some(true))) }
@@ -123,8 +139,12 @@ impl Component for Output {
 }
 
 impl Output {
+    fn export(&self) -> Option<&Export> {
+        self.result.as_ref()?.as_ref().ok()
+    }
+
     fn story(&self) -> Option<&Export> {
-        self.result.as_ref()?.as_ref().ok().filter(|export| export.is_story)
+        self.export().filter(|export| export.is_story)
     }
 
     fn table_switch(&self, ctx: &Context<Self>) -> Option<Html> {
@@ -194,7 +214,7 @@ impl Output {
     fn file(&self, ctx: &Context<Self>) -> Html {
         let Some(Ok(export)) = &self.result else { return html! { <div class="share-file">{ self.progress() }</div> } };
         let contents = if export.is_original {
-            "You haven't changed the scenario, so this is its original text."
+            "You haven't changed the scenario, so this is its original text, with any view that you chose."
         } else {
             "It has the design, the files, your actions and any captions. It also states the outcome, so “replicarium run” can test it."
         };

@@ -18,6 +18,8 @@ pub enum Page {
     Preview,
     /// The link, the HTML and the scenario file.
     Share,
+    /// A picture of each step, to save or to print.
+    Handout,
 }
 
 impl Page {
@@ -29,6 +31,7 @@ impl Page {
             Self::Steps => "Edit the steps",
             Self::Preview => "Preview",
             Self::Share => "Share",
+            Self::Handout => "Save or print",
         }
     }
 
@@ -39,6 +42,7 @@ impl Page {
             Self::Steps => "demo-edit",
             Self::Preview => "demo-preview",
             Self::Share => "demo-share",
+            Self::Handout => "share-handout",
         };
         html! { <button type="button" data-testid={id} onclick={open.reform(move |_| self)}>{ self.title() }</button> }
     }
@@ -91,15 +95,6 @@ impl fmt::Debug for RunSnapshot {
     }
 }
 
-/// A demo that the visitor has made.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OwnDemo {
-    pub(in crate::view) link: String,
-    pub(in crate::view) is_table: bool,
-    pub(in crate::view) title: String,
-    pub(in crate::view) slug: String,
-}
-
 /// The properties of a share dialog.
 #[derive(Debug, PartialEq, Properties)]
 pub struct Props {
@@ -115,6 +110,8 @@ pub struct Props {
     pub close: Callback<()>,
     /// Asks to advance the run to this time.
     pub advance: Callback<Time>,
-    /// Draws the ways to save pictures, which follow the link. It gets the demo that the link opens, if any.
-    pub pictures: Callback<Option<OwnDemo>, Html>,
+    /// The ways to save the present moment, which follow the link.
+    pub exports: Html,
+    /// Opens the handout of the demo that the page shows, if it shows one.
+    pub page_handout: Option<Callback<()>>,
 }

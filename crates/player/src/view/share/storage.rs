@@ -44,11 +44,23 @@ fn library() -> Library {
     library
 }
 
-/// The steps of a run after the edits that the browser has stored; none if there are no edits.
+/// The steps of a run after the edits that the browser has stored; none if there are no edits, or some steps show an
+/// undone run.
 #[must_use]
 pub fn edited_steps(session: &Session) -> Option<Vec<StoryStep>> {
     let (own, _) = library().find(session, &Identity::of(session.scenario()));
-    Some(own?.draft.story_steps(&Fingerprints::of(session)))
+    own?.draft.story_steps(&Fingerprints::of(session))
+}
+
+/// Keeps the captions of what an undo has just taken back, so that the demo shows that undo.
+pub fn keep_undone(before: &Session, after: &Session) {
+    let (own, _) = library().find(before, &Identity::of(before.scenario()));
+    if let Some(mut own) = own
+        && own.draft.keep_undone(before, after)
+    {
+        // The next dialog shows any warning.
+        save(before.scenario(), &mut own);
+    }
 }
 
 pub(super) fn load(session: &Session) -> Loaded {

@@ -28,6 +28,7 @@ pub(super) fn caption(story: &Walkthrough, is_announced: bool) -> Html {
                 <span class="unseen">{ place }</span>
                 <span data-testid="caption">{ caption.as_ref().map(caption::parts) }</span>
             </p>
+            <span class="passed" aria-hidden="true" data-testid="passed-caption">{ story.passed_caption().map(caption::parts) }</span>
             { for story.steps().iter().map(spacer) }
         </div>
     }
@@ -53,7 +54,7 @@ impl StepControls<'_> {
         let can_try =
             options.buttons.iter().any(|button| ![Button::Steps, Button::Open, Button::Save].contains(button));
         let try_it = can_try.then(|| {
-            html! { <button type="button" class="try" data-testid="try" onclick={go(Move::Leave)}>{ "Try it yourself" }</button> }
+            html! { <button type="button" class="is-quiet try" data-testid="try" onclick={go(Move::Leave)}>{ "Try it yourself" }</button> }
         });
         let onclick = self.screen.sends(if is_playing {
             Message::Run(RunMessage::Play(false))
@@ -115,7 +116,7 @@ impl StepControls<'_> {
 
     fn back_button(&self) -> Option<Html> {
         let onclick = self.screen.sends(SearchMessage::LeaveFailure);
-        self.is_failure.then(|| html! { <button type="button" class="try" data-testid="leave-failure" {onclick}>{ "Back to the cluster" }</button> })
+        self.is_failure.then(|| html! { <button type="button" class="is-quiet try" data-testid="leave-failure" {onclick}>{ "Back to the cluster" }</button> })
     }
 
     fn next_example(&self) -> Option<Html> {
