@@ -4,7 +4,6 @@ import { GLOBAL, unknownName } from "../figure/attributes.js";
 import { followTheme } from "../figure/theme.js";
 import { Calculator } from "./calculator.js";
 import { unlessLeaving } from "../site/leaving.js";
-import { addTypeface } from "../site/typeface.js";
 import { panicMessage } from "../workshop/panic-message.js";
 import { button, element } from "./dom.js";
 import { Model } from "./model.js";
@@ -45,7 +44,6 @@ export class ReplicariumNines extends (globalThis.HTMLElement ?? Object) {
   }
 
   connectedCallback() {
-    addTypeface();
     this.#stopFollowingTheme = followTheme(this, this.#root, () => {});
     this.#approach.observe(this);
     this.#mutations.observe(this, { attributes: true });

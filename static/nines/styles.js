@@ -76,7 +76,7 @@ th { color: var(--muted) }
   .root { grid-template: max-content 1fr / minmax(0, 1fr); contain: none; --control: 44px }
   .result { order: -1; height: 520px; padding: 12px 8px }
   .result[data-view="Loss"] { height: 600px }
-  .actions { gap: 4px } .actions button { padding: 0 .6em }
+  .actions { gap: 4px } .actions button { padding: 0 .4em; font-weight: 500 }
   .form { grid-template-columns: 1fr 1fr; overflow: visible; border: 0; border-top: 1px solid var(--line) }
   .form > :nth-child(n + 5) { grid-column: 1 / -1 }
   input, select { font-size: var(--t-lead) }

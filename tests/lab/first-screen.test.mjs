@@ -17,7 +17,8 @@ test("the lab opens with few controls, and Show details brings the instruments",
   const controls = await lab.measure(controlsAroundTable);
   assert.ok(controls.length <= 25, controls.join(", "));
   assert.doesNotMatch(await lab.textAt("body"), /\b(seed|epoch|event|stage|space-time|history|partition|command|policy|chaos)\b/i);
-  assert.doesNotMatch(await lab.textAt("body"), /\b(scenario|acks?|behind|in memory|at risk|bytes)\b/i);
+  assert.doesNotMatch(await lab.textAt("body"), /\b(scenario|acks?|behind|in memory|bytes)\b/i);
+  assert.equal(await lab.count("[data-testid=warnings].unseen"), 1, "the rows say what is at risk");
   assert.equal((await lab.textAt("main")).match(/\bkill (S\d|a server)/gi).length, 1, "it makes one request");
   await lab.expectText("copy-S1-notes.txt", "Meet at 7");
   await lab.click("details-toggle");

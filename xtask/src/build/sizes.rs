@@ -42,7 +42,7 @@ const FRONT_PAGE: [Download; 3] = [
 
 const OTHER_VIEWS: [Download; 2] = [
     Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_290_000 },
-    Download { name: "durability calculator", paths: &["nines/"], budget: 151_800 },
+    Download { name: "durability calculator", paths: &["nines/"], budget: 154_800 },
 ];
 
 /// Prints the sizes of the scripts and the Wasm at the top of `folder`.

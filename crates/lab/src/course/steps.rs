@@ -64,7 +64,7 @@ pub(crate) fn draw(
             <section key="simple" class="lesson-head" aria-label="Toolbar" data-testid="steps">
                 <span>{ format!("{} · {place}", in_sequence.as_deref().unwrap_or("Challenge")) }</span>
                 <button class="is-quiet" data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back }</button>
-                <button data-testid="open-lab" onclick={emit(|| CourseAct::InLab(true))}>{ "Open the lab" }</button>
+                <button data-testid="open-lab" onclick={emit(|| CourseAct::InLab(true))}>{ "Solve in the lab" }</button>
             </section>
         };
     }

@@ -97,7 +97,7 @@ impl Panel<'_> {
                 <div key="settings" class="challenge-settings">{ self.settings() }</div>
                 <div key="moves">{ for moves.map(|moves| self.moves(&moves)) }</div>
                 if !elsewhere.is_empty() {
-                    <p key="elsewhere" class="quiet-note">{ format!("Open the lab to use these too: {}.", elsewhere.join(", ")) }</p>
+                    <p key="elsewhere" class="quiet-note">{ format!("Solve it in the lab to use these too: {}.", elsewhere.join(", ")) }</p>
                 }
             </>
         }
