@@ -12,6 +12,8 @@ use crate::policy::rows::{self, Setting};
 
 /// The most differences in the name of a design.
 const NAMED_LIMIT: usize = 2;
+/// The most files whose copies are compared.
+const FILES_LIMIT: usize = 100;
 
 pub(super) struct Difference {
     /// What differs, in lower case.
@@ -33,6 +35,7 @@ pub(super) fn differences(runs: [&Session; 2]) -> Vec<Difference> {
     let names = [software[0].summary(&zones[0]), software[1].summary(&zones[1])];
     // Different protocols always have different settings.
     if software[0] != software[1] {
+        let names = if zones[0] == zones[1] { software.map(Software::title) } else { names };
         return vec![Difference { subject: "protocol".to_owned(), names }];
     }
     let mut all = Vec::new();
@@ -69,9 +72,6 @@ fn copies([a, b]: [&Session; 2]) -> Vec<Difference> {
     };
     a.world().files().take(FILES_LIMIT).filter_map(differs).collect()
 }
-
-/// The most files whose copies are compared.
-const FILES_LIMIT: usize = 100;
 
 /// A name for each run. None if the designs are the same.
 pub(super) fn names(differences: &[Difference]) -> Option<[String; 2]> {

@@ -6,9 +6,10 @@ use replicarium_session::{BranchId, Branches, StoredBranches};
 
 use replicarium_player::view::share::Page;
 
+use super::Move;
 use super::address::Address;
+use super::redesign::SavedChoice;
 use super::state::ComparisonState;
-use super::{Move, Pick, redesign};
 use crate::act::spacetime::SpaceTimeAct;
 use crate::act::{Act, BranchAct, Dialog, ImportAct, PlaybackAct, RestartAct, Routing, SavedRunsAct};
 use crate::browser::saved_runs::STORE;
@@ -157,7 +158,14 @@ impl ComparisonMode {
             }),
             Move::SavedRead(side, name, bytes) => {
                 state.choosing = None;
-                pick_saved(side, name, bytes, out);
+                match bytes.and_then(|bytes| StoredBranches::read(&bytes).map_err(|error| error.to_string())) {
+                    Ok(stored) => {
+                        resume_slices(state, out);
+                        state.choose_saved(SavedChoice { side, name, opening: stored.opening() });
+                    }
+                    Err(error) => out.error(format!("This run can't be opened: {error}.")),
+                }
+                focus_side_button(side, out);
             }
             Move::To(to) => seek(state, to, out),
             Move::NextDifference => seek_difference(state, true, out),
@@ -192,15 +200,6 @@ impl ComparisonMode {
             out.focus(&selector);
         }
         out.focus_if_lost("[data-testid='more']");
-    }
-}
-
-fn pick_saved(side: Side, name: String, bytes: Result<Vec<u8>, String>, out: &mut Effects) {
-    match bytes.and_then(|bytes| StoredBranches::read(&bytes).map_err(|error| error.to_string())) {
-        Ok(stored) => out.open("a saved run", stored.opening(), move |opened, out| {
-            out.send(Act::Compare(Move::Pick(side, Pick::Cluster(redesign::cluster_of(&opened.session, name)))));
-        }),
-        Err(error) => out.error(format!("This run can't be opened: {error}.")),
     }
 }
 

@@ -7,7 +7,8 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::{
     Override, Scenario, TimedCommand, exact_span, nearest_setting, override_from_line, toml_string,
 };
-use replicarium_session::{Opening, Session};
+use replicarium_session::analysis::Side;
+use replicarium_session::{Opened, Opening, Session};
 
 use super::designs::changes_cluster;
 use crate::act::compare::Cluster;
@@ -62,9 +63,22 @@ pub(super) fn in_cluster(run: &Session, cluster: &Cluster) -> Result<Opening, St
     Ok(Opening::like(&Arc::new(scenario), run.seed(), own.chain(actions).collect()))
 }
 
-pub(super) fn cluster_of(run: &Session, name: String) -> Cluster {
-    let commands = run.commands()[..run.given()].iter().map(|timed| timed.command.clone());
-    Cluster { name, scenario: Arc::clone(run.scenario()), changes: commands.filter(changes_cluster).collect() }
+/// A saved run that is being opened, because one side is to have its cluster.
+pub(super) struct SavedChoice {
+    pub(super) side: Side,
+    pub(super) name: String,
+    pub(super) opening: Opening,
+}
+
+impl SavedChoice {
+    /// Works for one time slice. None if there is more to do.
+    pub(super) fn go_on(&mut self, has_time: impl FnMut() -> bool) -> Result<Option<Cluster>, String> {
+        let opened = self.opening.go_on(has_time).map_err(|error| format!("This run can't be opened: {error}."))?;
+        let Some(Opened { session: run, .. }) = opened else { return Ok(None) };
+        let commands = run.commands()[..run.given()].iter().map(|timed| timed.command.clone());
+        let changes = commands.filter(changes_cluster).collect();
+        Ok(Some(Cluster { name: self.name.clone(), scenario: Arc::clone(run.scenario()), changes }))
+    }
 }
 
 /// All commands of a run up to its end, also the planned and the random ones.

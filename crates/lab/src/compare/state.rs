@@ -10,6 +10,7 @@ use replicarium_session::{Branch, BranchId, Opened, Opening, Session};
 use super::address::Address;
 use super::bar::Summary;
 use super::clock::Lanes;
+use super::redesign::SavedChoice;
 use super::run_view::RunView;
 use super::{Pick, designs, moment, redesign};
 use crate::browser::dom;
@@ -70,9 +71,10 @@ pub(crate) struct ComparisonState {
     /// The runs opened so far. `opening` is the one in progress.
     opened: [Option<SideRun>; 2],
     opening: Option<Opening>,
+    saved_choice: Option<SavedChoice>,
     /// `None` until both runs are open.
     pub(super) arena: Option<OpenedRuns>,
-    pub(super) error_message: Option<String>,
+    pub(crate) error_message: Option<String>,
     pub(super) choosing: Option<Side>,
     /// The runs in the browser's storage, whose clusters can be chosen.
     pub(super) saved: Vec<Entry>,
@@ -109,6 +111,7 @@ impl ComparisonState {
             current,
             opened: [None, None],
             opening: None,
+            saved_choice: None,
             arena: None,
             error_message: None,
             choosing: None,
@@ -193,6 +196,11 @@ impl ComparisonState {
         self.reset();
     }
 
+    pub(super) fn choose_saved(&mut self, choice: SavedChoice) {
+        self.reset();
+        self.saved_choice = Some(choice);
+    }
+
     pub(crate) fn swap(&mut self) {
         let moment = self.arena.as_ref().map(|arena| arena.comparison.now());
         self.picks.swap(0, 1);
@@ -203,6 +211,7 @@ impl ComparisonState {
 
     fn reset(&mut self) {
         self.opening = None;
+        self.saved_choice = None;
         self.arena = None;
         self.error_message = None;
         self.playing = false;
@@ -214,6 +223,14 @@ impl ComparisonState {
     pub(crate) fn slice(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
         if self.error_message.is_some() {
             return false;
+        }
+        if let Some(mut choice) = self.saved_choice.take() {
+            match choice.go_on(has_time) {
+                Ok(Some(cluster)) => self.choose(choice.side, Pick::Cluster(cluster)),
+                Ok(None) => self.saved_choice = Some(choice),
+                Err(message) => self.error_message = Some(message),
+            }
+            return true;
         }
         if self.arena.is_none() {
             self.open_next(has_time);

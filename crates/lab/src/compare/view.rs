@@ -47,7 +47,8 @@ pub(crate) fn worlds(state: &ComparisonState, act: &Callback<Act>) -> Html {
     let skipped = Side::BOTH.into_iter().map(|side| (side, state.skipped(side)));
     for (side, count) in skipped.filter(|(_, count)| *count > 0) {
         let actions = replicarium_engine::text::counted(count as u64, "action");
-        summary.push(format!("{actions} could not be repeated in {}.", side.letter()));
+        // This limits what the outcomes mean, so it comes first.
+        summary.insert(0, format!("{actions} could not be repeated in {}.", side.letter()));
     }
     html! {
         <>

@@ -4,7 +4,7 @@ use replicarium_session::analysis::{Counterexample, SearchResult};
 use yew::prelude::*;
 
 use super::{FIX, Input, button};
-use crate::search::game::{Game, RemedyResult, Round};
+use crate::search::game::{Game, RemedyResult, Round, Work};
 use crate::search::verdict;
 use crate::story::in_plain_words;
 
@@ -39,7 +39,9 @@ pub(super) fn draw(game: &Game, send: &Callback<Input>) -> Html {
     };
     html! {
         <section>
-            <h3>{ if game.found().is_some() { "The worst that a search found" } else { "Sequences of failures" } }</h3>
+            if !matches!(game.work, Some(Work::Opening(_) | Work::Singles(_))) {
+                <h3>{ if game.found().is_some() { "The worst that a search found" } else { "Sequences of failures" } }</h3>
+            }
             <p class="search-sentence" role="status" data-testid="search-sentence">{ sentence }</p>
             { rest }
         </section>

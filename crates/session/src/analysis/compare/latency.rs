@@ -11,6 +11,9 @@ use super::contender::Side;
 use super::measure::{Favours, Judgement, Measure, shown_span};
 use crate::session::Session;
 
+/// If a failover leaves fewer other writes than this, their median says nothing about a design.
+const WRITES_MINIMUM: usize = 3;
+
 /// The durations of a run's acknowledged writes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct WriteTimes {
@@ -67,8 +70,11 @@ pub(super) fn sentences(a: Measure, b: Measure, [of_a, of_b]: [&WriteTimes; 2]) 
     if sentences.is_empty() {
         return Some(format!("At the median, {overall}."));
     }
-    let usual = difference(of_a.usual_median(), of_b.usual_median());
-    sentences.extend(usual.map(|usual| format!("Without a failover, {usual} at the median.")));
+    if of_a.usual.len().min(of_b.usual.len()) >= WRITES_MINIMUM
+        && let Some(usual) = difference(of_a.usual_median(), of_b.usual_median())
+    {
+        sentences.push(format!("Without a failover, {usual} at the median."));
+    }
     Some(sentences.join(" "))
 }
 

@@ -44,7 +44,9 @@ fn with_a_loss() -> Lab {
 }
 
 fn comparison(lab: &Lab) -> &ComparisonState {
-    lab.comparison.current().filter(|state| state.is_ready()).expect("the comparison is ready")
+    let state = lab.comparison.current().expect("a comparison is open");
+    assert!(state.is_ready(), "{:?}", state.error_message);
+    state
 }
 
 fn summary(lab: &Lab) -> String {
@@ -81,7 +83,7 @@ fn it_opens_at_the_loss_and_names_the_designs_and_the_failover() {
 fn another_protocol_meets_the_writes_and_faults_of_a_shared_run() {
     let mut lab = shared(&with_a_fix());
     lab.send(Act::Compare(Move::Pick(Side::B, Pick::Setting("protocol.name = raft".to_owned()))));
-    assert_eq!(comparison(&lab).labels()[1], "Raft on 3 servers in 3 zones");
+    assert_eq!(comparison(&lab).labels()[1], "Raft");
     assert_same_actions(&lab);
 }
 
@@ -106,16 +108,20 @@ fn any_saved_cluster_meets_the_writes_and_faults_of_the_other_run() {
 }
 
 #[test]
-fn the_cluster_of_an_example_meets_a_script() {
-    let mut lab = Lab::with_scenario("split-brain");
-    lab.send(Act::Compare(Move::Open));
-    let scenario = Arc::clone(Scenario::by_slug("raft-election").unwrap());
-    lab.send(Act::Compare(Move::Pick(
-        Side::B,
-        Pick::Cluster(Cluster { name: String::new(), scenario, changes: Vec::new() }),
-    )));
-    assert!(comparison(&lab).labels()[1].starts_with("Raft"));
+fn the_cluster_of_an_example_meets_a_script_and_counts_the_faults_that_it_cannot_have() {
+    let against = |script: &str, cluster: &str| {
+        let mut lab = Lab::with_scenario(script);
+        lab.send(Act::Compare(Move::Open));
+        let scenario = Arc::clone(Scenario::by_slug(cluster).unwrap());
+        let cluster = Cluster { name: String::new(), scenario, changes: Vec::new() };
+        lab.send(Act::Compare(Move::Pick(Side::B, Pick::Cluster(cluster))));
+        lab
+    };
+    let lab = against("raft-election", "three-copies");
+    assert!(comparison(&lab).labels()[1].starts_with("Primary"));
     assert_same_actions(&lab);
+    // Raft has no coordinator to cut off.
+    assert!(comparison(&against("split-brain", "raft-election")).skipped(Side::B) > 0);
 }
 
 #[test]
