@@ -158,11 +158,10 @@ await take("free-play", { width: 1100, height: 640 }, async (page) => {
 
 await take("website", { width: 1100, height: 640 }, async (page) => {
   await page.goto(new URL("#/website", site).href);
-  await page.getByTestId("more-website").click();
-  await page.getByTestId("offer").filter({ hasText: "Kill S2" }).click();
-  // Whether the short silence counts as an outage depends on the moment of the kill.
-  await page.getByTestId("visitors-summary").getByText(/nobody was turned away|30 to 4\d0 ms/).waitFor();
-  await page.getByTestId("visitors-page").getByText("Meet at 7").waitFor();
+  for (const label of ["Kill S2", "Next: Failover", "Add a standby", "Kill S2"]) {
+    await page.getByTestId("offer").filter({ hasText: label }).click();
+  }
+  await page.getByTestId("offer").filter({ hasText: "Next: More visitors" }).waitFor();
 });
 
 await browser.close();

@@ -83,15 +83,16 @@ async function takeWebsiteGuide(browser, page) {
   await page.says(byId("mark-S2"), /single point of failure/);
   await browser.evaluate(speedUp);
   await browser.evaluate(watchLayout);
-  const offers = "Kill S2|Undo, and save it|Add a standby|Kill S2|More visitors|Share the load|Kill S3|Undo, and add capacity|Restart S2|Add an instance|Kill S3";
-  for (const label of [...offers.split("|"), "Read the nearest copy", "Change notes.txt", "Next: one copy"]) {
+  const offers = "Kill S2|Next: Failover|Add a standby|Kill S2|Next: More visitors|Share the load|Next: Kill S3|Try 3 instances|Kill S3";
+  for (const label of [...offers.split("|"), "Next: Consistency", "Change notes.txt", "Read from the primary", "Next: Your turn"]) {
     await page.says(byId("offer"), new RegExp(`^${label}`));
     await page.click(byId("offer"));
   }
-  await page.says(byId("suggestion"), /^Remove every mark/);
-  await page.click(byId("button-S3"));
+  await page.says(byId("caption"), /^Goal/);
+  await page.click(byId("more-website"));
   await page.click(byId("more-notes.txt"));
-  await page.says(byId("suggestion"), /^No mark is left/);
+  await page.click(byId("offer"));
+  await page.says(byId("caption"), /^Solved/);
   await assertStill(browser);
   await page.assertNoErrors();
 }

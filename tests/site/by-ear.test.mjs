@@ -130,14 +130,16 @@ test("the key of the next step works from the table, and not behind a dialog", (
   await says(page.getByTestId("offer"), /Copy it to S2/);
 }));
 
-test("the website's guide announces marks and outages, but no single call", () => byEar("#/website", async (user, page) => {
+test("the website's guide announces marks and results, but no single call", () => byEar("#/website", async (user, page) => {
   await speedUp(page);
   await tabTo(page, "offer");
-  await user.follow("Kill S2", "Undo, and save it", "Add a standby", "Kill S2");
-  await user.hears(/The outage lasted 0\.\d s/);
-  await user.follow("More visitors", "Share the load", "Kill S3", "Undo, and add capacity", "Restart S2", "Add an instance", "Kill S3");
-  await user.follow("Read the nearest copy", "Change notes.txt", "Next: one copy");
-  await user.hears(/Mark on S1: single point of failure.* Remove every mark/);
+  await user.follow("Kill S2", "Next: Failover", "Add a standby", "Kill S2");
+  await user.hears(/1 standby, S2 killed: All \d+ got a page/);
+  await user.follow("Next: More visitors", "Share the load", "Next: Kill S3", "Try 3 instances", "Kill S3", "Next: Consistency");
+  await user.follow("Change notes.txt", "Read from the primary", "Next: Your turn");
+  await user.hears(/Goal: with 3 servers/);
+  await user.activate("guide-hint");
+  await user.hears(/Mark on S1: single point of failure/);
   const heard = await user.heard();
   assert.ok(heard.length <= 45, heard.join("\n"));
   assert.ok(heard.filter((text) => text.includes("notes.txt survives")).length <= 4, heard.join("\n"));

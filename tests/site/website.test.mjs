@@ -26,15 +26,31 @@ test("the website's six steps are taken on a phone", async () => {
   await says(page.getByTestId("visitors-page"), /Meet at 7/);
   assert.deepEqual(await misplaced(page.locator("#front")), []);
   await assertAccessible(page);
-  for (const label of ["Kill S2", "Undo, and save it", "Add a standby", "Kill S2", "More visitors", "Share the load", "Kill S3"]) {
+  for (const control of ["write", "add", "back-up", "more-website", "button-S1"]) {
+    assert.equal(await page.getByTestId(control).count(), 0, control);
+  }
+  for (const label of ["Kill S2", "Next: Failover", "Add a standby", "Kill S2", "Next: More visitors", "Share the load"]) {
     await accept(label);
   }
-  for (const label of ["Undo, and add capacity", "Restart S2", "Add an instance", "Kill S3", "Read the nearest copy", "Change notes.txt", "Next: one copy"]) {
+  await says(page.getByTestId("sample").nth(1), /All 45 got a page/);
+  await says(page.getByTestId("sample").first(), /\d+ of 45 got no page/);
+  assert.deepEqual(await misplaced(page.locator("#front")), []);
+  await assertAccessible(page);
+  for (const label of ["Next: Kill S3", "Try 3 instances", "Kill S3", "Next: Consistency", "Change notes.txt"]) {
     await accept(label);
   }
-  await says(page.getByTestId("suggestion"), /^Remove every mark/);
-  await tap(page, "button-S3");
+  await says(page.getByTestId("window-new"), /Meet at 8/);
+  await says(page.getByTestId("window-old"), /Meet at 7/);
+  assert.deepEqual(await misplaced(page.locator("#front")), []);
+  await accept("Read from the primary");
+  await accept("Next: Your turn");
+  await says(page.getByTestId("caption"), /^Goal/);
+  await tap(page, "guide-hint");
+  await says(page.getByTestId("mark-S1"), /single point of failure/);
+  await tap(page, "more-website");
   await tap(page, "more-notes.txt");
+  await accept("Kill each server");
+  await says(page.getByTestId("caption"), /^Solved/);
   await accept("Finish the guide");
   await page.getByTestId("guide-challenge").waitFor();
   await close(page);
@@ -71,6 +87,7 @@ test("the front page gets a website, whose settings, visitors and marks survive 
 
 test("the lab continues the website in its table", async () => {
   const page = await visit(`${site.origin}/#/website`);
+  await page.getByTestId("guide-skip").click();
   await page.getByTestId("more-website").click();
   await navigate(page, "site-lab");
   await page.locator("html[data-view=lab]").waitFor();

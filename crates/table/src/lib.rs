@@ -18,6 +18,7 @@ pub mod backup;
 pub mod backup_task;
 pub mod caption;
 pub mod claim;
+pub mod evidence;
 pub mod grid;
 pub mod lines;
 pub mod model;

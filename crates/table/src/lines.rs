@@ -80,6 +80,12 @@ fn join_advice(ranked: &mut Vec<&TableClaim>, advice: &mut Advice, caption: &mut
         {
             advice.text = format!("{server} had its only copy: a single point of failure.");
         }
+        ([TableClaim::Files(lost, Fate::Lost), ..], [TableClaim::File(file, FileFact::HadLastCopy(server))])
+            if lost.len() > 1 && lost.contains(file) =>
+        {
+            advice.text = format!("{server} had the only copy of each: a single point of failure.");
+            advice.wordings = vec![advice.text.clone(), String::new()];
+        }
         _ => {}
     }
 }

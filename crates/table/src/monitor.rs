@@ -92,6 +92,10 @@ impl Monitor {
         Self { has_marks: false, ..self }
     }
 
+    pub fn has_marks(&self) -> bool {
+        self.has_marks
+    }
+
     pub fn without_dots(self) -> Self {
         Self { dots: Vec::new(), ..self }
     }

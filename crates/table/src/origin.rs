@@ -23,12 +23,13 @@ pub fn suits(session: &Session) -> bool {
 /// Whether the visitor has changed nothing.
 pub fn is_untouched(session: &Session) -> bool {
     let overrides = &session.scenario().overrides;
-    session.commands().is_empty() && (overrides.is_empty() || *overrides == website::settings())
+    session.commands().is_empty() && (overrides.is_empty() || website::released_settings().contains(overrides))
 }
 
 /// Whether the run began with the website.
 pub fn is_website(session: &Session) -> bool {
-    session.scenario().slug == SLUG && session.scenario().overrides.starts_with(&website::settings())
+    let Scenario { slug, overrides, .. } = &**session.scenario();
+    slug == SLUG && website::released_settings().iter().any(|settings| overrides.starts_with(settings))
 }
 
 /// The beginning of the names of a run's saved pictures and data.

@@ -11,7 +11,7 @@ use replicarium_session::Session;
 
 use crate::grid::service::{InstanceState, Service};
 use crate::transfer::Transfer;
-use crate::verdicts::{Outage, Verdict};
+use crate::verdicts::Verdict;
 
 /// The chart has room for so many calls. At most a quarter of them are still waiting.
 pub const BARS: usize = 60;
@@ -60,7 +60,9 @@ pub enum Summary {
     NoAnswerYet,
     IsDown(Span),
     WasDown(Span),
-    /// No call has been answered for this long, but a standby is about to take over, or the service is just back.
+    /// The service has only just stopped, so the last answers say nothing about the next.
+    Stalled,
+    /// No call has been answered for this long, but none has failed yet, or the service is just back.
     IsSilent(Span),
     /// An outage that every call has outlasted.
     WasSilent(Span),
@@ -80,8 +82,6 @@ pub struct Visitors {
     pub page: Page,
     pub bars: Vec<Bar>,
     pub summary: Summary,
-    /// When the last call that got an old text began.
-    pub last_old_text: Option<Time>,
 }
 
 /// How many calls an instance holds.
@@ -91,7 +91,7 @@ pub struct Queue {
     pub calls: usize,
 }
 
-fn served_at(call: &CallView) -> Option<Time> {
+pub(crate) fn served_at(call: &CallView) -> Option<Time> {
     call.ended.as_ref().filter(|(_, outcome)| *outcome == Outcome::Served).map(|(at, _)| *at)
 }
 
@@ -102,7 +102,7 @@ struct Calls {
     first_served: BTreeMap<(Epoch, Version), Time>,
 }
 
-fn version(call: &CallView) -> Option<(Epoch, Version)> {
+pub(crate) fn version(call: &CallView) -> Option<(Epoch, Version)> {
     call.copy.as_ref().map(|copy| (copy.epoch, copy.version))
 }
 
@@ -157,6 +157,27 @@ fn rounded(span: Span, unit: Span) -> Span {
     Span::from_micros((span.as_micros() + unit / 2) / unit * unit)
 }
 
+pub(crate) fn rounded_wait(wait: Span) -> Span {
+    rounded(wait, WAIT_UNIT).max(WAIT_UNIT)
+}
+
+/// The calls from a time up to the first that still waits. Later ones would count only if they were refused at once.
+pub(crate) fn ended_since(since: Time, service: &Service, session: &Session) -> Vec<Bar> {
+    let recent = Calls::of(service, session);
+    let mut bars = Vec::new();
+    let mut is_past_waiting = false;
+    for call in recent.all.iter().filter(|call| call.started >= since) {
+        let answer = recent.answer(call);
+        match &call.ended {
+            None => is_past_waiting = true,
+            // The guide pauses on an old text, which may overtake another answer.
+            Some(_) if is_past_waiting && answer != Answer::Old => {}
+            Some((at, _)) => bars.push(Bar { wait: at.since(call.started), answer, is_in_outage: false }),
+        }
+    }
+    bars
+}
+
 /// The engine's last outage. A write that succeeds ends that too, so those with no served call between them are one.
 fn last_downtime(session: &Session, calls: &[CallView]) -> Option<Downtime> {
     let mut outages = session.outages();
@@ -206,12 +227,9 @@ impl Visitors {
             };
             calls.iter().any(is_lost)
         });
-        let is_failing_over = verdict.outage == Some(Outage::FailingOver);
         let summary = match downtime {
             _ if service.calls_per_second == 0 => Summary::NoVisitors,
-            Some(down) if !down.is_over && verdict.is_down() && (has_lost_calls || !is_failing_over) => {
-                Summary::IsDown(down.length())
-            }
+            Some(down) if !down.is_over && verdict.is_down() && has_lost_calls => Summary::IsDown(down.length()),
             Some(down) if !down.is_over => Summary::IsSilent(down.length()),
             Some(down) if down.end >= last_action && bars.iter().any(|bar| bar.is_in_outage) => {
                 // An outage that is over must not hide that calls still fail.
@@ -225,19 +243,32 @@ impl Visitors {
             }
             _ => summarize(calls, &bars),
         };
+        let summary = match summary {
+            Summary::Wait { .. } if verdict.is_down() => Summary::Stalled,
+            other => other,
+        };
         let last =
             calls.iter().filter(|call| call.ended.is_some()).max_by_key(|call| call.ended.as_ref().map(|end| end.0));
         let page = match last.map(|call| (call, recent.answer(call))) {
             None => Page::Nothing,
             Some((_, Answer::Failed)) => Page::Failed,
-            Some(_) if matches!(summary, Summary::IsDown(_) | Summary::IsSilent(_)) => Page::Loading,
+            Some(_) if matches!(summary, Summary::IsDown(_) | Summary::IsSilent(_) | Summary::Stalled) => Page::Loading,
             Some((call, answer)) => Page::Served {
                 content: call.copy.as_ref().and_then(|copy| copy.content.clone()),
                 is_old: answer == Answer::Old,
             },
         };
-        let last_old_text = calls.iter().rfind(|call| recent.answer(call) == Answer::Old).map(|call| call.started);
-        Self { page, bars, summary, last_old_text }
+        Self { page, bars, summary }
+    }
+
+    /// Whether no call is answered, and some have failed.
+    pub fn is_outage_felt(&self) -> bool {
+        matches!(self.summary, Summary::IsDown(_))
+    }
+
+    /// Whether calls get no answer, although none has failed yet.
+    pub fn are_waiting(&self) -> bool {
+        matches!(self.summary, Summary::IsSilent(_) | Summary::Stalled)
     }
 
     /// How many visitors in the chart got an old text.
@@ -260,7 +291,7 @@ fn summarize(calls: &[CallView], bars: &[Bar]) -> Summary {
     ended.sort_by_key(|call| call.ended.as_ref().map(|(at, _)| *at));
     let waits = || ended.iter().rev().take(LATEST).filter_map(|call| Some(served_at(call)?.since(call.started)));
     let Some(extremes) = waits().min().zip(waits().max()) else { return Summary::NoAnswerYet };
-    let [least, most] = <[Span; 2]>::from(extremes).map(|wait| rounded(wait, WAIT_UNIT).max(WAIT_UNIT));
+    let [least, most] = <[Span; 2]>::from(extremes).map(rounded_wait);
     let is_range = 2 * most.as_micros() > 3 * least.as_micros();
     Summary::Wait { least: if is_range { least } else { most }, most }
 }

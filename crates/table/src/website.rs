@@ -1,5 +1,7 @@
-//! The website's numbers, and its scenario.
+//! The website's numbers, its scenario, and the scenes of its guide.
 
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::sim::Span;
 use replicarium_scenario::Override;
 
 /// The name of the service that the table adds.
@@ -8,12 +10,60 @@ pub const WEBSITE: &str = "website";
 pub const CAPACITY: u32 = 100;
 pub const FEW: u32 = 30;
 pub const MANY: u32 = 150;
+/// The guide needs so many servers, and its puzzle allows no more.
+pub const SERVERS: usize = 3;
+/// The guide pauses on the result of a kill before the cluster replaces the instance.
+pub const REPAIR_AFTER: Span = Span::from_millis(2_000);
+
+/// A cluster that a step of the guide works with. All its servers run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Design {
+    pub instances: u8,
+    pub shares_load: bool,
+    pub calls_per_second: u32,
+    pub read_from: ReadTarget,
+    pub waits_for_acks: bool,
+    /// Otherwise every server has the file.
+    pub has_one_copy: bool,
+}
+
+/// What starts an experiment of the guide.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trigger {
+    /// Kills an active instance.
+    Kill,
+    MoreVisitors,
+    ShareLoad,
+    /// Changes the website's file.
+    Write,
+}
+
+/// One press that gives the cluster a design, and may then start an experiment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Scene {
+    pub design: Design,
+    pub trigger: Option<Trigger>,
+    pub begins_step: bool,
+}
 
 /// What turns the front page's scenario into the website's. Long links make the way of each call visible.
 pub fn settings() -> Vec<Override> {
+    let mut settings = settings_with(", read_from = 'nearest'", "name = 'Visitor', ");
+    let repair_after = format!("'{} ms'", REPAIR_AFTER.as_micros() / 1_000);
+    settings.push(Override { key: "policy.repair_after".to_owned(), value: repair_after });
+    settings
+}
+
+/// The settings in the links and saved runs of every release. In the first, the instances read from the primary.
+pub fn released_settings() -> [Vec<Override>; 2] {
+    [settings_with("", ""), settings()]
+}
+
+fn settings_with(service_keys: &str, client_keys: &str) -> Vec<Override> {
     let service = format!(
-        "[{{ name = '{WEBSITE}', instances = 1, servers = ['S2'], reads = 'notes.txt', capacity = {CAPACITY}, traffic = {FEW} }}]"
+        "[{{ name = '{WEBSITE}', instances = 1, servers = ['S2'], reads = 'notes.txt', capacity = {CAPACITY}, traffic = {FEW}{service_keys} }}]"
     );
+    let clients = format!("[{{ {client_keys}time_out = '600 ms', attempt_time_out = '200 ms' }}]");
     let settings = [
         ("try", "[]"),
         ("expect", "[]"),
@@ -21,7 +71,7 @@ pub fn settings() -> Vec<Override> {
         ("until", "'2 s'"),
         ("files", r#"[{ name = 'notes.txt', text = "Meet at 7\n", adjustable = true }]"#),
         ("services", &service),
-        ("clients", "[{ time_out = '600 ms', attempt_time_out = '200 ms' }]"),
+        ("clients", &clients),
         ("network.outside_zones", "'10 ms'"),
         ("network.between_zones", "'50 ms'"),
     ];

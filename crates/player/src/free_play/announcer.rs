@@ -4,6 +4,7 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::text::listed;
 use replicarium_stage::words::short_name;
 use replicarium_table::claim::{AttackFact, TableClaim};
+use replicarium_table::evidence::Sample;
 use replicarium_table::time::milliseconds;
 use replicarium_table::visitors::Summary;
 
@@ -57,6 +58,8 @@ impl Announcer {
         let survivors =
             grid.files().filter(|row| after_fault && row.has_survived && grid.files().count() <= ROWS_LIMIT);
         sentences.extend(survivors.map(|row| format!("{} survives.", short_name(&row.name))));
+        let results = picture.table.evidence.iter().filter(|evidence| evidence.live.is_none());
+        sentences.extend(results.flat_map(|evidence| &evidence.samples).map(Sample::sentence));
         self.shown.clone_from(&sentences);
         sentences.retain(|sentence| !self.said.contains(sentence));
         self.said.extend(sentences.iter().cloned());

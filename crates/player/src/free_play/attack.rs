@@ -192,6 +192,7 @@ impl FreePlay {
     pub(crate) fn begin_attack(&mut self, kills: usize) {
         self.attack = None;
         self.trial_run = None;
+        self.kill_test = None;
         self.seek_share(1.0);
         self.announcer.restart();
         self.attack = Some(AttackRun::new(Order { kills, repeated: None }, NOT_BEGUN));
@@ -199,7 +200,8 @@ impl FreePlay {
     }
 
     pub(crate) fn end_attack(&mut self) {
-        if self.attack.take().is_some() {
+        let was_testing = self.kill_test.take().is_some();
+        if self.attack.take().is_some() || was_testing {
             self.show_jump();
         }
     }

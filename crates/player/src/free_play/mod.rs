@@ -7,32 +7,36 @@ pub(crate) mod announcer;
 mod attack;
 mod attack_playback;
 pub(crate) mod guide;
+mod kill_test;
 mod motion;
+mod picture;
 pub(crate) mod saved;
 pub(crate) mod saver;
 mod stream;
 mod undo;
+mod website;
 
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
-use replicarium_table::advice::{Advice, Rescue, Situation, Step};
+use replicarium_table::advice::{Advice, Rescue};
 use replicarium_table::caption::Caption;
-use replicarium_table::claim::writer::{claims, is_writing_twice};
-use replicarium_table::claim::{FileFact, TableClaim};
+use replicarium_table::claim::TableClaim;
+use replicarium_table::grid::Grid;
 use replicarium_table::grid::row::Status;
-use replicarium_table::grid::{Grid, is_drawn, view_without_traffic};
 use replicarium_table::opening::refusal;
 use replicarium_table::trial::Trial;
 use replicarium_table::verdicts::Verdicts;
-use replicarium_table::{Table, backup, claim, lines, origin};
+use replicarium_table::view::ControlScope;
+use replicarium_table::{Table, backup, claim, origin};
 use serde::{Deserialize, Serialize};
 
 use self::announcer::Announcer;
 use self::attack::AttackRun;
-use self::guide::headline::headline;
 use self::guide::trial_run::TrialRun;
+use self::guide::website::Memory;
 use self::guide::{Guide, LaterSteps, Topic};
+use self::kill_test::KillTest;
 use self::motion::Motion;
 use self::undo::UndoStep;
 use crate::action::Action;
@@ -51,6 +55,7 @@ pub(crate) struct Picture {
     /// The step that the guide's bar names.
     pub(crate) shown_topic: Topic,
     pub(crate) is_at_rest: bool,
+    pub(crate) controls: ControlScope,
 }
 
 impl Picture {
@@ -81,6 +86,9 @@ pub(crate) struct FreePlay {
     /// The world rests while this is shown. Any action or seek ends it.
     trial_run: Option<TrialRun>,
     attack: Option<AttackRun>,
+    /// The same holds for the test of the website's puzzle.
+    kill_test: Option<KillTest>,
+    memory: Memory,
     later: Option<LaterSteps>,
     /// There are none until the later steps have arrived.
     verdicts: Verdicts,
@@ -106,6 +114,7 @@ impl FreePlay {
             topic,
             shown_topic: topic,
             is_at_rest: false,
+            controls: ControlScope::All,
         };
         let motion = Motion::new(&session);
         let mut free_play = Self {
@@ -118,6 +127,8 @@ impl FreePlay {
             announcer: Announcer::default(),
             trial_run: None,
             attack: None,
+            kill_test: None,
+            memory: Memory::default(),
             later: None,
             verdicts: Verdicts::default(),
             awaits_verdicts: false,
@@ -147,9 +158,14 @@ impl FreePlay {
         self.announcer.observe(&self.picture, after_fault);
     }
 
-    /// The run that the table shows. During an attack, that is a copy.
+    /// The run that the table shows. During an attack or a test, that is a copy.
     fn shown_session(&self) -> &Session {
-        self.attack.as_ref().and_then(AttackRun::session).unwrap_or(&self.session)
+        self.attack.as_ref().and_then(AttackRun::session).unwrap_or(self.narrated_session())
+    }
+
+    /// The run that the caption and the rows are about.
+    pub(crate) fn narrated_session(&self) -> &Session {
+        self.kill_test.as_ref().map_or(&self.session, KillTest::session)
     }
 
     pub(crate) fn shown_time(&self) -> Time {
@@ -157,7 +173,7 @@ impl FreePlay {
     }
 
     pub(crate) fn timeline(&self) -> Timeline<'_> {
-        Timeline { session: &self.session, horizon: self.motion.horizon() }
+        Timeline { session: &self.session, horizon: self.motion.end() }
     }
 
     /// Whether the world has changed, and the picture waits for its caption to be read or for its verdicts.
@@ -197,6 +213,7 @@ impl FreePlay {
     fn is_trying(&self) -> bool {
         self.trial_run.as_ref().is_some_and(TrialRun::is_playing)
             || self.attack.as_ref().is_some_and(AttackRun::is_playing)
+            || self.kill_test.as_ref().is_some_and(KillTest::is_playing)
     }
 
     /// Returns whether the picture has changed.
@@ -204,6 +221,9 @@ impl FreePlay {
         if let Some(attack) = self.attack.as_mut().filter(|attack| attack.is_playing()) {
             let has_changed = attack.tick(&self.picture.table, frame_ms);
             return self.show_frame(has_changed);
+        }
+        if self.kill_test.is_some() {
+            return self.play_kill_test(frame_ms);
         }
         let Some(run) = &mut self.trial_run else { return false };
         if !run.tick(frame_ms) {
@@ -219,6 +239,7 @@ impl FreePlay {
     fn set_guide(&mut self, guide: Guide) {
         self.progress.guide = guide;
         self.trial_run = None;
+        self.kill_test = None;
         self.needs_save = true;
         self.show_jump();
     }
@@ -262,31 +283,34 @@ impl FreePlay {
     }
 
     /// Applies commands as one action to a copy of the session, and continues with that copy.
-    fn apply(&mut self, mut next: Session, mut commands: Vec<Command>) -> Result<Option<OperationId>, String> {
+    fn apply(&mut self, mut next: Session, commands: Vec<Command>) -> Result<Option<OperationId>, String> {
         let before = Grid::now(&self.session);
         if let Some(limit) = commands.iter().find_map(|command| before.limit(command)) {
             return Err(limit);
         }
-        // Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
-        next.advance(next.now() + Span::from_micros(1));
-        if takeover_time(&next).is_none() {
-            commands.insert(0, Command::EndPlan);
-        }
+        begin_action(&mut next)?;
         let mut operation = None;
         for command in commands {
             operation = next.apply(command).map_err(|error| refusal(&error))?;
         }
-        let mut progress = self.progress_at_playhead();
-        progress.loss = last_loss(&before, &next);
-        progress.rescue.take_if(|rescue| !before.row(&rescue.file).is_some_and(|row| row.has_copy_on(rescue.server)));
+        let progress = self.progress_after(&before, &next);
         self.continue_with(next, progress);
         Ok(operation)
     }
 
+    fn progress_after(&mut self, before: &Grid, next: &Session) -> Progress {
+        let mut progress = self.progress_at_playhead();
+        progress.loss = last_loss(before, next);
+        progress.rescue.take_if(|rescue| !before.row(&rescue.file).is_some_and(|row| row.has_copy_on(rescue.server)));
+        progress
+    }
+
     /// Replaces the session, after an action or an undo.
     fn show_session(&mut self, session: Session, progress: Progress) {
+        self.memory.forget(progress.guide.topic == self.progress.guide.topic);
         self.session = session;
         self.progress = progress;
+        self.kill_test = None;
         self.trial_run = None;
         self.attack = None;
         self.announcer.restart();
@@ -308,7 +332,7 @@ impl FreePlay {
             if share < 1.0 || self.is_over() {
                 break;
             }
-            self.seek(self.motion.horizon());
+            self.seek(self.motion.end());
         }
         self.attack = fixing;
         self.attack_after_fix();
@@ -325,6 +349,7 @@ impl FreePlay {
     fn seek(&mut self, to: Time) {
         self.attack = None;
         self.trial_run = None;
+        self.kill_test = None;
         self.announcer.forget_earlier_results();
         self.session.seek(to);
         self.session.advance(to);
@@ -341,10 +366,11 @@ impl FreePlay {
 
     /// Lets a frame pass. Returns whether more may have changed than what moves.
     pub(crate) fn tick(&mut self, frame_ms: f64) -> bool {
-        if self.awaits_verdicts {
+        // Only the website's steps know whether the run has to stay on a result.
+        if self.awaits_verdicts || (self.later.is_none() && self.progress.guide.topic.is_of_website()) {
             return false;
         }
-        if self.trial_run.is_some() || self.shows_attack() {
+        if self.trial_run.is_some() || self.kill_test.is_some() || self.shows_attack() {
             return self.play_trials(frame_ms);
         }
         let was_over = self.is_over();
@@ -360,20 +386,21 @@ impl FreePlay {
     /// A frame builds a picture only if the cluster `has_changed`. Otherwise it only follows the visitors.
     fn show_frame(&mut self, has_changed: bool) -> bool {
         let Some(later) = self.later else { return has_changed && self.show_change() };
-        let session = self.attack.as_ref().and_then(AttackRun::session).unwrap_or(&self.session);
+        let copy = self.attack.as_ref().and_then(AttackRun::session).or(self.kill_test.as_ref().map(KillTest::session));
+        let session = copy.unwrap_or(&self.session);
         let table = &mut self.picture.table;
-        let last_old_text = |table: &Table| table.monitor.as_ref()?.visitors.last_old_text;
-        let earlier_old_text = last_old_text(table);
+        let is_outage_felt = |table: &Table| table.monitor.as_ref().is_some_and(|one| one.visitors.is_outage_felt());
+        let was_outage_felt = is_outage_felt(table);
         let has_new_text = table.grid.has_traffic() && (later.follow_visitors)(table, session);
         let verdicts = match &table.monitor {
             Some(monitor) if self.attack.as_ref().is_some_and(AttackRun::is_shown) => &monitor.verdicts,
             _ => &self.verdicts,
         };
-        // The guide waits for a visitor who gets an old text.
-        let has_new_old_text = last_old_text(table) > earlier_old_text;
+        // The guide says "down" when the first visitor gets no page.
+        let has_new_outage = is_outage_felt(table) != was_outage_felt;
         // Calls race with a request for their file, which can change the verdict without any event.
         let may_be_overtaken = has_new_text && table.grid.rows.iter().any(|row| row.pending_requests > 0);
-        let is_due = has_changed || has_new_old_text || may_be_overtaken || verdicts.have_expired(session.now());
+        let is_due = has_changed || has_new_outage || may_be_overtaken || verdicts.have_expired(session.now());
         if !is_due {
             return has_new_text;
         }
@@ -410,79 +437,15 @@ impl FreePlay {
         self.motion.skip_reading();
         self.update_picture(true);
     }
+}
 
-    /// Returns whether there is a new picture. A jump is no change within the run, so it doesn't move the run's end.
-    fn update_picture(&mut self, is_jump: bool) -> bool {
-        self.awaits_verdicts = false;
-        let session = &self.session;
-        let view = view_without_traffic(session);
-        let grid = Grid::of(session, &view);
-        if let Some(later) = self.later {
-            self.verdicts = (later.update_verdicts)(&self.verdicts, session, &view);
-        }
-        let attack = self.attack.as_ref().filter(|attack| attack.is_shown());
-        let claims = match (attack, &self.trial_run) {
-            (Some(attack), _) => attack.claims(),
-            (None, Some(run)) => vec![run.claim()],
-            (None, None) => {
-                headline(claims(session, &view, &grid, &self.verdicts), self.progress.guide.topic, session, &grid)
-            }
-        };
-        let caption = claim::caption(&claims);
-        // A caption that held up the stream would make the visitors' waits look longer than they are.
-        let new_caption = (caption != claim::caption(&self.picture.claims) && !grid.has_traffic()).then_some(&caption);
-        let is_following = session.given() == 0 || is_writing_twice(session, &view);
-        if !self.motion.admit(new_caption, is_following) {
-            return false;
-        }
-        let is_busy = session.world().is_restoring() || view.operations.iter().any(|one| one.ended.is_none());
-        if is_busy || (!is_jump && grid != self.picture.table.grid) {
-            self.motion.prolong(session.now());
-        }
-        let is_at_rest = session.now() >= self.motion.horizon();
-        // A primary may keep resending to a server that is away.
-        let messages = view.messages.iter().filter(|message| !is_at_rest && is_drawn(message)).cloned().collect();
-
-        let Progress { guide, loss, rescue } = &mut self.progress;
-        let is_lost = |loss: &&Rescue| grid.row(&loss.file).is_some_and(|row| row.status == Status::Lost);
-        let loss = if self.undo.is_empty() { None } else { loss.as_ref().filter(is_lost) };
-        let monitor = self.later.and_then(|later| (later.monitor)(session, &grid, &self.verdicts));
-        let situation = Situation {
-            loss,
-            rescue: rescue.as_ref(),
-            can_undo: !self.undo.is_empty(),
-            monitor: monitor.as_ref(),
-            ..Situation::of(session, &view, &grid, is_at_rest)
-        };
-        guide.observe(&situation, self.later);
-        let of_attack = self.attack.as_ref().map(AttackRun::advice);
-        let of_trials = of_attack.or_else(|| self.trial_run.as_ref()?.advice(&situation));
-        let prompt = || guide.prompt(&situation, self.later).or_else(|| (self.later?.advice)(&situation));
-        let mut advice = of_trials.unwrap_or_else(|| situation.advice(prompt));
-        let is_from_link =
-            self.undo.is_empty() && self.redo.is_empty() && session.given() > 0 && guide.topic == Topic::Off;
-        if is_from_link && is_at_rest && advice.offer.is_none() && self.attack.is_none() {
-            advice = Advice::with_step("Can you break this cluster?", "Attack it", Step::Attack(1));
-        }
-        // The guide says one thing at a time, and the row shows this risk.
-        if guide.topic.number().is_some() && matches!(advice.claims[..], [TableClaim::File(_, FileFact::Exposed)]) {
-            advice = Advice::default();
-        }
-        let caption = lines::fit(&claims, &mut advice, &grid.names);
-        let shown_topic = guide.shown_topic(&situation);
-        self.needs_save |= guide.topic != self.picture.topic;
-
-        let mut table = Table::new(session, &view, grid, advice, messages);
-        table.monitor = monitor;
-        if let Some(run) = &self.trial_run {
-            table.show_trials(run.shown());
-        }
-        if let Some(attack) = attack {
-            attack.show_in(&mut table, &self.picture.table, self.later);
-        }
-        let picture = Picture { claims, caption, table, topic: guide.topic, shown_topic, is_at_rest };
-        std::mem::replace(&mut self.picture, picture) != self.picture
+/// Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
+fn begin_action(session: &mut Session) -> Result<(), String> {
+    session.advance(session.now() + Span::from_micros(1));
+    if takeover_time(session).is_none() {
+        session.apply(Command::EndPlan).map_err(|error| refusal(&error))?;
     }
+    Ok(())
 }
 
 /// A file whose only copy was on the server that the last command has killed.

@@ -22,6 +22,8 @@ const READING_MS_LIMIT: f64 = 2_000.0;
 
 /// While visitors come, time passes at this steady rate, unless something needs to be shown more slowly.
 const STREAM_RATE: f64 = 0.1;
+/// The same during an experiment of the guide, whose result the visitor waits for.
+const EXPERIMENT_RATE: f64 = 0.25;
 /// Some changes have no event, such as the end of a lease. While visitors come, they are looked for at this interval.
 const POLLING_INTERVAL: Span = Span::from_millis(50);
 
@@ -45,6 +47,8 @@ pub(super) struct Motion {
     is_waiting: bool,
     /// Whether a stream goes on beyond the horizon.
     is_endless: bool,
+    /// Where the guide holds a stream on a result, until the visitor goes on.
+    pause: Option<Time>,
 }
 
 impl Motion {
@@ -57,11 +61,25 @@ impl Motion {
             is_following: false,
             is_waiting: false,
             is_endless: true,
+            pause: None,
         }
     }
 
     pub(super) fn horizon(&self) -> Time {
         self.horizon
+    }
+
+    /// Where the timeline ends.
+    pub(super) fn end(&self) -> Time {
+        self.pause.unwrap_or(self.horizon)
+    }
+
+    pub(super) fn pause_at(&mut self, pause: Option<Time>) {
+        self.pause = pause;
+    }
+
+    pub(super) fn is_paused(&self, now: Time) -> bool {
+        self.pause.is_some_and(|pause| now >= pause)
     }
 
     pub(super) fn is_waiting(&self) -> bool {
@@ -70,6 +88,7 @@ impl Motion {
 
     pub(super) fn restart(&mut self, session: &Session) {
         self.hurried = None;
+        self.pause = None;
         self.horizon = planned_end(session);
     }
 
@@ -130,14 +149,16 @@ impl Motion {
         let highest_rate = table.rate_for_events(session).min(table.rate_for_messages());
         if table.grid.has_traffic() {
             let seen = session.events().len();
-            let until = now + span_of(frame_ms * highest_rate.min(STREAM_RATE));
-            session.advance(if self.is_endless { until } else { until.min(self.horizon) });
-            let is_busy = now < self.horizon;
+            let rate = if self.pause.is_some() { EXPERIMENT_RATE } else { STREAM_RATE };
+            let until = now + span_of(frame_ms * highest_rate.min(rate));
+            let has_end = self.pause.is_some() || !self.is_endless;
+            session.advance(if has_end { until.min(self.end()) } else { until });
+            let is_busy = now < self.end();
             let tick_of = |time: Time| time.since(Time::ZERO).as_micros() / POLLING_INTERVAL.as_micros();
             let is_polled = (is_busy || table.backup_age.is_some()) && tick_of(now) != tick_of(session.now());
             let is_change = |event: Event| (is_busy && is_order(&event)) || changes_cluster(&event, session);
             return is_polled
-                || (is_busy && session.now() >= self.horizon)
+                || (is_busy && session.now() >= self.end())
                 || has_arrival(table, session)
                 || session.events().skip(seen).iter().any(is_change);
         }

@@ -143,15 +143,6 @@ impl FreePlay {
         Ok(())
     }
 
-    /// Takes back a kill without going back in the guide, whose next task is to prepare for it.
-    pub(crate) fn undo_kill(&mut self) -> Result<(), String> {
-        let guide = self.progress.guide;
-        self.undo(None)?;
-        self.progress.rescue = None;
-        self.set_guide(Guide { since: self.session.given(), ..guide });
-        Ok(())
-    }
-
     /// Makes the steps of *Undo* independent of the present run, which is about to be replaced.
     pub(super) fn store_last_step_whole(&mut self) -> Result<(), String> {
         if let Some(step) = self.undo.newest_first().next() {

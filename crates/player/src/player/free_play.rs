@@ -38,6 +38,7 @@ pub(super) fn update(free_play: &mut FreePlay, message: FreePlayMessage) -> Outc
     match message {
         FreePlayMessage::Follow(step) => return follow(free_play, step),
         FreePlayMessage::SkipGuide => free_play.skip_guide(),
+        FreePlayMessage::Hint => free_play.give_hint(),
         FreePlayMessage::EndAttack => free_play.end_attack(),
         FreePlayMessage::ShowReport => {
             if let Some(report) = free_play.attack_report() {
@@ -133,7 +134,15 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
         Step::GiveAll(commands) => free_play.give_all(commands).map(|()| Response::Acted),
         Step::WriteTwice(file) => free_play.write_twice(&file).map(|()| Response::Acted),
         Step::Rescue(rescue) => free_play.undo(Some(rescue)).map(|()| Response::Nothing),
-        Step::UndoKill => free_play.undo_kill().map(|()| Response::Acted),
+        Step::Scene(scene) => free_play.play_scene(scene).map(|()| Response::Acted),
+        Step::KillEach => {
+            // Copies and instances may still be starting.
+            free_play.seek_share(1.0);
+            if is_offered(free_play, &step) {
+                free_play.begin_kill_test();
+            }
+            Ok(Response::Acted)
+        }
         Step::BackToNow => {
             free_play.seek_share(1.0);
             Ok(Response::Nothing)

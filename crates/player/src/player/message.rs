@@ -77,6 +77,8 @@ pub(crate) enum FreePlayMessage {
     /// Follows the advice.
     Follow(Step),
     SkipGuide,
+    /// Asks for the next hint on the website's puzzle.
+    Hint,
     /// Opens the details of an attack.
     ShowReport,
     EndAttack,

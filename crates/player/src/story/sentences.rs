@@ -9,6 +9,7 @@ use replicarium_stage::scene::primaries;
 use replicarium_table::caption::{Caption, StoryClaim, Tone, Topic};
 use replicarium_table::grid::service::noun;
 use replicarium_table::verdicts::Verdicts;
+use replicarium_table::website::WEBSITE;
 
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
@@ -258,6 +259,7 @@ impl Writer<'_> {
             OperationKind::Write => format!("{client} writes {file}."),
             OperationKind::Read => format!("{client} asks for {file}."),
             OperationKind::Delete => format!("{client} deletes {file}."),
+            OperationKind::Call if file == WEBSITE => "A visitor calls the website.".to_owned(),
             OperationKind::Call => format!("{client} calls the service."),
         });
     }

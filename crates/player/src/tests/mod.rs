@@ -12,6 +12,7 @@ mod overview;
 mod quorums;
 #[cfg(not(target_arch = "wasm32"))]
 mod rewording;
+mod services;
 mod sites;
 mod steps;
 mod systems;

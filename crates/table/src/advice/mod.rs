@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::situation::Situation;
 use crate::claim::TableClaim;
+use crate::website::Scene;
 
 /// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,8 +28,10 @@ pub enum Step {
     /// Commands that help only together, as one action.
     GiveAll(Vec<Command>),
     Rescue(Rescue),
-    /// Takes back a kill, and stays at the guide's step.
-    UndoKill,
+    /// Prepares the cluster for the website's guide.
+    Scene(Scene),
+    /// Kills each server in turn, in a copy of the cluster.
+    KillEach,
     /// Leaves a replay.
     BackToNow,
     WriteTwice(String),
@@ -41,6 +44,7 @@ pub enum Step {
     Attack(usize),
     /// Applies the attack's fix, and repeats the attack.
     Fix,
+    /// Returns from an attack or a test to the real cluster.
     EndAttack,
     /// Sums up the guide.
     Recap,

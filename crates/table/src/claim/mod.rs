@@ -3,6 +3,7 @@
 //!
 //! The [`writer`] lists the claims of a moment, and [`crate::lines::fit`] chooses those that its two lines have room for.
 
+pub mod guide;
 mod rank;
 pub mod service;
 pub mod writer;

@@ -6,6 +6,7 @@ use replicarium_engine::world::{Command, EventKind, ServiceOption};
 use replicarium_session::Session;
 use replicarium_stage::words::short_name;
 
+use super::guide::GuideFact;
 use super::{full_or, server_names};
 use crate::grid::service::{InstanceState, Service, title};
 use crate::origin::given;
@@ -37,10 +38,11 @@ pub enum ServiceFact {
         active: Vec<ServerId>,
         standbys: Vec<ServerId>,
     },
+    Guide(GuideFact),
 }
 
 impl ServiceFact {
-    pub(super) fn of(service: &Service, verdict: &Verdict, session: &Session) -> Self {
+    pub fn of(service: &Service, verdict: &Verdict, session: &Session) -> Self {
         let active = service.servers(InstanceState::Active);
         let standbys = service.servers(InstanceState::Standby);
         match &verdict.outage {
@@ -81,7 +83,10 @@ impl ServiceFact {
     }
 
     pub(super) fn is_trouble(&self) -> bool {
-        matches!(self, Self::Down | Self::LacksFile(_) | Self::CutOff(_) | Self::Overloaded { .. })
+        match self {
+            Self::Guide(fact) => fact.is_trouble(),
+            _ => matches!(self, Self::Down | Self::LacksFile(_) | Self::CutOff(_) | Self::Overloaded { .. }),
+        }
     }
 
     /// Whether no visitor gets a page, if only for a moment.
@@ -92,6 +97,7 @@ impl ServiceFact {
     pub(super) fn words(&self, name: &str) -> String {
         let subject = title(name);
         match self {
+            Self::Guide(fact) => fact.words(),
             Self::Starting => format!("{subject} is starting."),
             Self::Down => format!("{subject} is down."),
             Self::AwaitsFailover { has_visitors: true } => "Visitors wait until the silence is noticed.".to_owned(),
@@ -104,7 +110,10 @@ impl ServiceFact {
                 format!("{subject} is down for its visitors, who can't reach {}.", server_names(servers)),
                 format!("{subject} is down for its visitors.\nThey can't reach it."),
             ),
-            Self::Overloaded { .. } if name != WEBSITE => format!("{subject} is overloaded."),
+            // No instance is active while one hands over to another.
+            Self::Overloaded { active, .. } if name != WEBSITE || active.is_empty() => {
+                format!("{subject} is overloaded.")
+            }
             Self::Overloaded { active, has_standby: true } if active.len() == 1 => {
                 format!("Visitors queue at {}, while the standby does nothing.", active[0])
             }

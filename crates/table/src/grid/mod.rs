@@ -152,20 +152,21 @@ impl Grid {
         lanes
     }
 
-    /// The lanes from the client to each active instance, and from there to the copy that it reads for its visitors.
+    /// The lanes from the client to each active instance, and from there to the copies that it may read for its visitors.
     pub fn lanes_of_services(&self) -> BTreeSet<[NodeId; 2]> {
         let mut lanes = BTreeSet::new();
         for service in &self.services {
             let file = service.reads.as_ref().and_then(|name| self.row(name));
             for server in service.servers(InstanceState::Active) {
                 lanes.insert(lane(CLIENT, server.into()));
-                if let Some(row) = file
-                    && let Some(source) = row.primary.or(row.holders.first().copied())
-                    && (source != server && service.calls_per_second > 0)
-                    && (service.read_from == ReadTarget::Primary || !row.has_copy_on(server))
-                {
-                    lanes.insert(lane(server.into(), source.into()));
-                }
+                let Some(row) = file.filter(|_| service.calls_per_second > 0) else { continue };
+                let sources = match service.read_from {
+                    ReadTarget::Primary => Vec::from_iter(row.primary.or(row.holders.first().copied())),
+                    _ if row.has_copy_on(server) => Vec::new(),
+                    _ => row.holders.clone(),
+                };
+                let others = sources.into_iter().filter(|source| *source != server);
+                lanes.extend(others.map(|source| lane(server.into(), source.into())));
             }
         }
         lanes

@@ -14,6 +14,7 @@ use crate::acks::AckPanel;
 use crate::advice::Advice;
 use crate::caption::Caption;
 use crate::claim::writer::{claims, receivers};
+use crate::evidence::Evidence;
 use crate::grid::row::FileRow;
 use crate::grid::{Grid, view_without_traffic};
 use crate::lines;
@@ -54,6 +55,8 @@ pub struct Table {
     pub trials: ShownTrials,
     /// None without a service, and until the code for services has arrived.
     pub monitor: Option<Monitor>,
+    /// None outside the website's guide.
+    pub evidence: Option<Evidence>,
     /// The backup's age in whole seconds.
     pub backup_age: Option<u64>,
     /// The row that has to be in sight.
@@ -107,6 +110,7 @@ impl Table {
             results,
             trials,
             monitor: None,
+            evidence: None,
             backup_age,
             watched,
             actions: session.given(),

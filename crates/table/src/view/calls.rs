@@ -52,6 +52,21 @@ pub(super) fn chart() -> Html {
     }
 }
 
+/// Calls that have ended. They fill the width, and a wait of `full_ms` fills the height.
+pub(super) fn still_chart(calls: &[Bar], full_ms: f64) -> Html {
+    // Among more bars, a cross would be too narrow to be seen.
+    let is_crowded = calls.len() > BARS;
+    let path = |name: &'static str| {
+        let outline = outline(calls, name, Scale { first: 0, full_ms, has_crosses: !is_crowded });
+        html! { <path class={classes!(name, is_crowded.then_some("is-crowded"))} d={outline} vector-effect="non-scaling-stroke" /> }
+    };
+    html! {
+        <svg viewBox={format!("0 0 {} {HEIGHT}", calls.len().max(1) * PITCH)} preserveAspectRatio="none" aria-hidden="true">
+            { for ["is-quick", "is-slow", "is-old", "is-failed"].map(path) }
+        </svg>
+    }
+}
+
 fn queue_name(service: usize, server: ServerId) -> String {
     format!("queue-{service}-{server}")
 }
@@ -120,14 +135,28 @@ fn path_of(bar: &Bar) -> &'static str {
     }
 }
 
+#[derive(Clone, Copy)]
+struct Scale {
+    /// Where the first bar begins.
+    first: usize,
+    full_ms: f64,
+    has_crosses: bool,
+}
+
 fn bars(bars: &[Bar], path: &str) -> String {
+    outline(bars, path, Scale { first: left(bars, 0), full_ms: FULL_WAIT_MS, has_crosses: true })
+}
+
+fn outline(bars: &[Bar], path: &str, scale: Scale) -> String {
     let mut outline = String::new();
     for (index, bar) in bars.iter().enumerate().filter(|(_, bar)| path_of(bar) == path) {
-        let x = left(bars, index) + 1;
-        let height = (HEIGHT * (milliseconds(bar.wait) / FULL_WAIT_MS).clamp(0.08, 1.0)).round();
+        let x = scale.first + index * PITCH + 1;
+        let height = (HEIGHT * (milliseconds(bar.wait) / scale.full_ms).clamp(0.08, 1.0)).round();
         match bar.answer {
-            Answer::Failed => write!(outline, "M{x} 62l8 38m0-38l-8 38"),
-            Answer::Old => write!(outline, "M{x} {HEIGHT}V0h8V{HEIGHT}z"),
+            Answer::Failed if scale.has_crosses => write!(outline, "M{x} 62l8 38m0-38l-8 38"),
+            Answer::Failed => write!(outline, "M{x} {HEIGHT}V0h8V{HEIGHT}z"),
+            // A taller bar would look like a longer wait, so an arrowhead points at it.
+            Answer::Old => write!(outline, "M{x} {HEIGHT}v-{height}h8v{height}zm0-{}l4 25l4-25z", height + 35.0),
             Answer::Waiting | Answer::Served => write!(outline, "M{x} {HEIGHT}v-{height}h8v{height}z"),
         }
         .ok();

@@ -32,6 +32,17 @@ pub struct ServiceViews {
     pub(super) settings: fn(&Table, &Callback<Request>) -> Html,
 }
 
+/// A guide shows only the controls that its step needs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ControlScope {
+    #[default]
+    All,
+    /// Those of the files and the services.
+    Rows,
+    /// The guide's own button is enough.
+    Nothing,
+}
+
 /// By default, a table can only be read.
 #[derive(Clone, Copy, Default)]
 pub struct Controls<'a> {
@@ -45,6 +56,7 @@ pub struct Controls<'a> {
     pub write: Option<&'a Callback<MouseEvent>>,
     pub adds_backup: bool,
     pub adds_website: bool,
+    pub scope: ControlScope,
 }
 
 impl Controls<'_> {

@@ -9,6 +9,7 @@ mod cell;
 mod client;
 mod contents;
 mod controls;
+mod evidence;
 pub mod flights;
 mod focus_grid;
 mod head;
@@ -32,7 +33,7 @@ use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 pub use self::controls::BackupRequest;
-pub use self::controls::{Controls, OfferedButton, ServiceViews};
+pub use self::controls::{ControlScope, Controls, OfferedButton, ServiceViews};
 use self::focus_grid::FocusGrid;
 use self::row::FileRowView;
 use self::verbatim::verbatim;
@@ -70,22 +71,27 @@ pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     let files = grid.services.len() + grid.shown_rows().count();
     let roles = grid.has_roles_in_cells().then_some(grid.roles);
     let meant = table.advice.meant.as_ref();
+    let reduced = Controls { request: None, ..controls };
+    let of_rows = if controls.scope == ControlScope::Nothing { reduced } else { controls };
+    let of_servers = if controls.scope == ControlScope::All { controls } else { reduced };
     let rows = grid.shown_rows().map(|row| {
         let watched_at = (table.watched == Some(row.file)).then_some(table.actions);
         let is_being_backed_up =
             table.transfers.iter().any(|one| one.to == Place::Backup && one.file == Some(row.file));
         let awaits_badge = table.transfers.iter().any(|one| one.brings_badge_of(row));
         html! {
-            <FileRowView key={row.file.0} row={row.clone()} {roles} {awaits_badge} {has_count} names={grid.names.clone()} request={controls.request.cloned()}
+            <FileRowView key={row.file.0} row={row.clone()} {roles} {awaits_badge} {has_count} names={grid.names.clone()} request={of_rows.request.cloned()}
                 {has_backup_column} {is_being_backed_up} trial={table.trials.current.clone()}
                 backup={controls.backup.cloned()} meant={meant.cloned()} {watched_at} />
         }
     });
-    let visitors = controls.services.and_then(|views| (views.visitors)(table, controls));
+    let visitors = controls.services.and_then(|views| (views.visitors)(table, of_servers));
     let has_visitors = visitors.is_some();
     let class = classes!(
         "table",
         (!has_count).then_some("fixed-copies"),
+        (controls.scope != ControlScope::All).then_some("has-plain-servers"),
+        table.evidence.is_some().then_some("has-evidence"),
         table.is_client_highlighted.then_some("highlights-client")
     );
     html! {
@@ -98,15 +104,15 @@ pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
                     </div>
                     <div class="table-main">
                         <div class="table-grid" role="grid" aria-label="Files on servers">
-                            { head::draw(table, controls) }
+                            { head::draw(table, of_servers) }
                             <div class="table-body">
                                 { head::frames(table) }
-                                <div class="table-rows"><>{ controls.services.map(|views| (views.rows)(table, controls)) }</><>{ for rows }</></div>
+                                <div class="table-rows"><>{ controls.services.map(|views| (views.rows)(table, of_rows)) }</><>{ for rows }</></div>
                                 { notes::draw(table) }
                             </div>
                         </div>
-                        <>{ additions::columns(table, controls) }</>
-                        <>{ additions::rows(table, controls, has_visitors) }</>
+                        <>{ additions::columns(table, of_servers) }</>
+                        <>{ additions::rows(table, of_servers, has_visitors) }</>
                     </div>
                     { flights::draw(table) }
                 </div>

@@ -46,17 +46,16 @@ fn mark(server: ServerId, table: &Table) -> Option<Html> {
 fn failover(server: ServerId, grid: &Grid) -> Option<Html> {
     let failover = grid.failovers.iter().find(|one| one.old == server || one.successor() == Some(server))?;
     let role = grid.roles.leader;
-    let vacancy = |badge: String| {
-        html! {
+    Some(match failover.phase {
+        FailoverPhase::Silent => html! {
             <div class="table-failover">
-                <small class="table-badge is-vacant">{ badge }</small>
+                <small class="table-badge is-vacant">{ role }</small>
                 <small class="bad table-silence" data-testid="silence">{ "stopped answering" }</small>
             </div>
+        },
+        FailoverPhase::Noticed => {
+            html! { <small class="bad" data-testid="silence">{ format!("a new {role} is needed") }</small> }
         }
-    };
-    Some(match failover.phase {
-        FailoverPhase::Silent => vacancy(role.to_owned()),
-        FailoverPhase::Noticed => vacancy(format!("new {role}?")),
         FailoverPhase::TakenOver { by, .. } if by == server => {
             html! { <small class="good">{ format!("new {role}") }</small> }
         }

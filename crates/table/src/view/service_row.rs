@@ -56,9 +56,12 @@ fn verdict<'a>(table: &'a Table, service: &Service) -> Option<&'a Verdict> {
 
 fn in_words(verdict: &Verdict, service: &Service, table: &Table) -> (&'static str, String) {
     let word = verdict.row.verdict.to_string();
+    let is_shown = table.grid.shown_service().is_some_and(|shown| shown.id == service.id);
+    let are_waiting = is_shown && table.monitor.as_ref().is_some_and(|monitor| monitor.visitors.are_waiting());
     match verdict.row.verdict {
         ServiceVerdict::Down if verdict.outage == Some(Outage::Starting) => ("quiet", "starting".to_owned()),
         ServiceVerdict::Down if verdict.outage == Some(Outage::FailingOver) => ("bad", "failing over".to_owned()),
+        ServiceVerdict::Down if are_waiting => ("risk", "no answer".to_owned()),
         ServiceVerdict::Down => ("bad", word),
         ServiceVerdict::AtRisk if service.ready() == 1 => ("risk", "only 1 instance".to_owned()),
         ServiceVerdict::AtRisk => ("risk", "at risk".to_owned()),

@@ -38,6 +38,10 @@ fn ordered([one, other]: Ends) -> Ends {
 fn needed(table: &Table) -> BTreeSet<Ends> {
     let grid = &table.grid;
     let mut usual = grid.lanes.clone().unwrap_or_else(|| grid.lanes_of_rows());
+    // The website's guide shows the wires between the copies only while an update travels.
+    if table.evidence.is_some() && grid.has_traffic() {
+        usual.clear();
+    }
     // The wires from the visitors lead only to where their calls go.
     usual.retain(|ends| !grid.has_traffic() || !ends.contains(&CLIENT));
     usual.extend(grid.lanes_of_services());

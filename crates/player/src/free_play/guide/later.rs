@@ -16,7 +16,9 @@ use super::{Guide, LaterSteps, Topic, is_settled, sample, stored, website, witho
 pub(crate) const STEPS: LaterSteps = LaterSteps {
     prompt,
     is_done,
-    shows_problem: website::shows_problem,
+    website_moment: website::moment,
+    play_scene: website::play_scene,
+    kill_each: website::kill_each,
     advice: |now| without_acks::advice(now).or_else(|| now.service_advice()),
     update_verdicts: Verdicts::updated,
     are_verdicts_current: Verdicts::are_current,
@@ -37,7 +39,6 @@ fn is_done(guide: &Guide, now: &Situation<'_>) -> bool {
             since.any(|event| matches!(event.kind, EventKind::RestoreFinished { .. }))
         }),
         Topic::Finished => !guide.commands(now).is_empty(),
-        Topic::Website(step) => website::is_done(step, guide, now),
         _ => false,
     }
 }
@@ -49,7 +50,7 @@ fn has_new_server(guide: &Guide, now: &Situation<'_>) -> bool {
 fn prompt(guide: &Guide, now: &Situation<'_>) -> Advice {
     match guide.topic {
         _ if now.has_requests() => Advice::default(),
-        Topic::Website(step) => website::prompt(step, guide, now),
+        Topic::Website(_) => Advice::default(),
         Topic::Repair if has_new_server(guide, now) => Advice::default(),
         Topic::Repair => now.saved_file().into_iter().fold(add_a_server(now), Advice::after_claim),
         Topic::Acks => with_sample(now, write_twice),

@@ -6,7 +6,7 @@ pub(crate) mod later;
 pub(crate) mod pairs;
 pub(crate) mod sample;
 pub(super) mod trial_run;
-mod website;
+pub(crate) mod website;
 mod without_acks;
 
 use replicarium_engine::world::Command;
@@ -23,7 +23,10 @@ use replicarium_table::grid::row::{FileRow, Status};
 use replicarium_table::monitor::Monitor;
 use replicarium_table::origin::is_website;
 use replicarium_table::verdicts::Verdicts;
+use replicarium_table::website::Scene;
 use serde::{Deserialize, Serialize};
+
+use self::website::{Kill, Memory, Moment};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Topic {
@@ -97,7 +100,7 @@ impl Topic {
         }
     }
 
-    fn next(self) -> Self {
+    pub(super) fn next(self) -> Self {
         let finished = if self.is_of_website() { Self::Website(WebsiteStep::Finished) } else { Self::Finished };
         self.number().map_or(Self::Off, |number| self.steps().get(number).copied().unwrap_or(finished))
     }
@@ -108,7 +111,9 @@ impl Topic {
 pub(crate) struct LaterSteps {
     prompt: fn(&Guide, &Situation<'_>) -> Advice,
     is_done: fn(&Guide, &Situation<'_>) -> bool,
-    shows_problem: fn(WebsiteStep, &Situation<'_>) -> bool,
+    pub(super) website_moment: fn(WebsiteStep, &Situation<'_>, &mut Memory) -> Moment,
+    pub(super) play_scene: fn(&mut Session, Scene) -> Result<(), String>,
+    pub(super) kill_each: fn(&Session) -> Vec<Kill>,
     /// The advice about services and settings, while no guide is shown.
     pub(super) advice: fn(&Situation<'_>) -> Option<Advice>,
     pub(super) update_verdicts: fn(&Verdicts, &Session, &View) -> Verdicts,
@@ -152,10 +157,15 @@ impl Guide {
             return;
         }
         self.since = self.since.min(now.session.given());
-        self.has_seen_problem |= match self.topic {
-            Topic::Website(step) => later.is_some_and(|later| (later.shows_problem)(step, now)),
-            _ => is_writing_twice(now.session, now.view) && now.grid.columns.iter().any(|column| column.has_queue),
-        };
+        if let Topic::Website(step) = self.topic {
+            // Only the visitor goes on to the next step. A changed solution has to be tested again.
+            if step == WebsiteStep::Finished && !self.commands(now).is_empty() {
+                self.topic = Topic::Website(WebsiteStep::SinglePoints);
+            }
+            return;
+        }
+        self.has_seen_problem |=
+            is_writing_twice(now.session, now.view) && now.grid.columns.iter().any(|column| column.has_queue);
         let is_done = match self.topic {
             // A visitor who has left no single copy need not destroy the cluster to see a loss.
             Topic::FirstLoss => {
@@ -172,9 +182,14 @@ impl Guide {
     }
 
     /// The first loss stands under its own step's title, although its undo is the task of the second.
+    /// So does the solution of the website's puzzle.
     pub(crate) fn shown_topic(&self, now: &Situation<'_>) -> Topic {
         let shows_first_loss = self.topic == Topic::Failover && now.loss.is_some() && self.since == now.session.given();
-        if shows_first_loss { Topic::FirstLoss } else { self.topic }
+        match self.topic {
+            _ if shows_first_loss => Topic::FirstLoss,
+            Topic::Website(WebsiteStep::Finished) => Topic::Website(WebsiteStep::SinglePoints),
+            topic => topic,
+        }
     }
 
     /// The visitor's commands in this step.

@@ -44,6 +44,7 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     controls.extend(attack_controls(free_play));
     let offer = visitor.advice().offer.clone();
     controls.extend(offer.map(|offer| Control::new("offer", &offer.label, FreePlayMessage::Follow(offer.step))));
+    controls.extend(free_play.picture().has_hints().then(|| control("guide-hint", FreePlayMessage::Hint)));
     controls.extend(visitor.topic().number().map(|_| control("guide-skip", FreePlayMessage::SkipGuide)));
     controls.extend(
         grid.rows

@@ -10,6 +10,7 @@ use replicarium_session::{Session, Subject};
 use replicarium_stage::words::short_name;
 use replicarium_table::Table;
 use replicarium_table::caption::{Caption, DETAIL_LIMIT, HEADLINE_LIMIT};
+use replicarium_table::claim::service::ServiceFact;
 use replicarium_table::claim::{ClusterFact, Fate, FileFact, RequestFact, ServerFact, TableClaim, WritePhase};
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::column::ServerState;
@@ -32,7 +33,7 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
     let picture = free_play.picture();
     check_lines(&picture.caption(), &picture.table.advice.text)?;
     check_essentials(picture)?;
-    let session = free_play.session();
+    let session = free_play.narrated_session();
     let judge = Judge { is_at_rest: free_play.is_over(), ..Judge::of(session) };
     if let Some(claim) = picture.claims.iter().chain(&picture.table.advice.claims).find(|claim| !judge.holds(claim)) {
         return Err(format!("this is false: {}", claim.sentence()));
@@ -73,6 +74,7 @@ fn check_essentials(picture: &Picture) -> Result<(), String> {
             TableClaim::Files(_, Fate::Lost) => &["is lost", "are lost"],
             TableClaim::Files(_, Fate::WriteLost) => &["was lost", "were lost", "lost a write"],
             TableClaim::Files(_, Fate::Unavailable) => &["unavailable"],
+            TableClaim::OfService(_, ServiceFact::Guide(_)) => continue,
             TableClaim::OfService(..) if claim.is_bad_news() => &["is down", "overloaded", "isitors"],
             _ => continue,
         };

@@ -8,6 +8,7 @@ use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_table::Table;
 use replicarium_table::claim::AttackFact;
+use replicarium_table::claim::guide::GuideFact;
 use replicarium_table::claim::service::ServiceFact;
 use replicarium_table::trial::Stoppage;
 use replicarium_table::website::FEW;
@@ -27,7 +28,7 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
         view.client_cuts.iter().any(|link| link.cut && [link.first, link.second].contains(&(*server).into()))
     };
     match fact {
-        ServiceFact::Down => is_down,
+        ServiceFact::Down | ServiceFact::Guide(GuideFact::Unanswered | GuideFact::WouldStop(_)) => is_down,
         ServiceFact::Starting => is_down && session.world().lasting_service_trouble(name).is_none(),
         ServiceFact::AwaitsFailover { .. } => {
             let later = session.world().lasting_service_trouble(name);
@@ -38,16 +39,45 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
             trouble.is_some_and(|trouble| trouble.lacks_file)
                 && described.reads.is_some_and(|read| session.file_name(read) == file)
         }
-        ServiceFact::Overloaded { active, .. } => verdict == Some(ServiceVerdict::Overloaded) && serve(active),
+        ServiceFact::Overloaded { active, .. } => {
+            verdict == Some(ServiceVerdict::Overloaded) && active.iter().all(|server| does(server, Duty::Serves))
+        }
+        ServiceFact::Guide(GuideFact::WouldOverload(_)) => verdict == Some(ServiceVerdict::Overloaded),
+        ServiceFact::Guide(GuideFact::Killing(server)) => {
+            session.commands().last().is_some_and(|last| last.command == Command::Kill { server: *server })
+        }
         // All other facts say that the service works.
         _ if verdict.is_some() => false,
         ServiceFact::TookOver(server) | ServiceFact::Replaced(server) => serve(&[*server]),
+        ServiceFact::Guide(GuideFact::Goal) => true,
+        ServiceFact::Guide(GuideFact::Copes(servers)) => serve(servers),
+        ServiceFact::Guide(GuideFact::WritesTo(server)) => {
+            described.reads.and_then(|file| session.describe(file)?.leader) == Some(*server)
+        }
+        ServiceFact::Guide(GuideFact::StaleRead) => has_stale_read(session, name),
+        ServiceFact::Guide(GuideFact::NoStaleRead) => !has_stale_read(session, name),
+        ServiceFact::Guide(GuideFact::SurvivesEachKill) => view.servers.iter().all(|server| {
+            let kill = TimedCommand { at: Time::ZERO, command: Command::Kill { server: server.id } };
+            calls_after(session, name, &[kill]).are_all_served()
+        }),
         ServiceFact::Shared(servers) => described.shares_load && serve(servers),
         ServiceFact::Reads(target) => described.read_from == *target,
         ServiceFact::Runs { active, standbys } => {
             serve(active) && standbys.iter().all(|server| does(server, Duty::StandsBy))
         }
     }
+}
+
+/// Whether, since the last command, a call has begun after another had ended, and has returned an older version.
+fn has_stale_read(session: &Session, name: &str) -> bool {
+    let since = session.commands()[session.given() - 1].at;
+    let calls = session.world().traffic(session.world().describe_service(name).unwrap().id);
+    let served = || {
+        let answers =
+            calls.iter().filter_map(|call| Some((call.started, call.ended.as_ref()?.0, call.copy.as_ref()?.version)));
+        answers.filter(|(_, ended, _)| *ended >= since)
+    };
+    served().any(|(_, ended, new)| served().any(|(started, _, old)| started > ended && old < new))
 }
 
 /// Each service's row has the engine's verdict of this moment, however long the page has kept it.
@@ -111,7 +141,7 @@ pub(super) fn calls_after(session: &Session, name: &str, commands: &[TimedComman
 pub(super) fn check_marks(session: &Session, table: &Table) -> Result<(), String> {
     let Some((service, monitor)) = table.grid.shown_service().zip(table.monitor.as_ref()) else { return Ok(()) };
     let verdict = monitor.verdicts.get(&service.name).ok_or("the service has no verdict")?;
-    if verdict.is_down() {
+    if verdict.is_down() || !monitor.has_marks() {
         return Ok(());
     }
     for column in table.grid.columns.iter().filter(|column| column.is_running()) {

@@ -51,6 +51,18 @@ fn the_first_screen_asks_and_the_first_loss_has_one_reason() {
 }
 
 #[test]
+fn the_reason_for_two_lost_files_is_about_both() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::SetCopies { file: "notes.txt".to_owned(), copies: CopyCount::Exactly(1), server: None });
+    visitor.wait();
+    visitor.give(Command::Kill { server: S1 });
+    assert_eq!(
+        visitor.lines(),
+        ["notes.txt and draft.txt are lost.", "S1 had the only copy of each: a single point of failure."]
+    );
+}
+
+#[test]
 fn a_kill_is_not_blamed_for_an_earlier_loss() {
     let mut visitor = Visitor::after_opening();
     visitor.give(Command::Kill { server: S1 });

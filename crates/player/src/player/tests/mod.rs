@@ -17,6 +17,7 @@ mod table;
 mod verdicts;
 mod visitor;
 mod website;
+mod website_guide;
 
 use replicarium_engine::sim::ServerId;
 

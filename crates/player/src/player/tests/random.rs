@@ -145,6 +145,10 @@ impl Checked {
             if has_arrived && !advice.is_remedy {
                 return Ok(());
             }
+            let is_puzzle = advice.offer.as_ref().is_some_and(|offer| offer.step == Step::KillEach);
+            if is_puzzle && self.follow_hint()? {
+                continue;
+            }
             let message = match (advice.offer, advice.meant) {
                 (Some(offer), _) => Message::FreePlay(FreePlayMessage::Follow(offer.step)),
                 (None, Some(command)) => Message::Run(RunMessage::Act(Action::Give(command))),
@@ -167,6 +171,17 @@ impl Checked {
             }
         }
         Err(self.explain("the advice never ends"))
+    }
+
+    /// Makes the move that the second hint on the website's puzzle points at. Returns whether there is one.
+    fn follow_hint(&mut self) -> Result<bool, String> {
+        for _ in 0..2 {
+            self.obey(FreePlayMessage::Hint.into())?;
+        }
+        let table = &self.visitor.free_play().picture().table;
+        check_marks(self.visitor.session(), table).map_err(|error| self.explain(&error))?;
+        let Some(command) = table.advice.meant.clone() else { return Ok(false) };
+        self.obey(Message::Run(RunMessage::Act(Action::Give(command)))).map(|()| true)
     }
 
     /// Each fix that the page offers makes its attack harmless.

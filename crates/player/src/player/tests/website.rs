@@ -1,7 +1,8 @@
 //! The website: its guide, its visitors, its marks, and a stream that never ends.
 
+use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::{Content, Span};
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{Command, ServiceOption};
 use replicarium_table::claim::{RequestFact, TableClaim};
 use replicarium_table::grid::request::Request;
 use replicarium_table::grid::row::Status;
@@ -15,7 +16,6 @@ use super::visitor::{FRAME_MS, Visitor};
 use super::{S1, S2, S3};
 use crate::action::Action;
 use crate::free_play::guide::{Topic, WebsiteStep};
-use crate::player::dialog::Sheet;
 use crate::player::message::{FreePlayMessage, Message, RunMessage, SearchMessage};
 
 impl Visitor {
@@ -60,39 +60,6 @@ pub(super) fn without_guide() -> Visitor {
 }
 
 #[test]
-fn the_guide_shows_each_idea_in_the_run() {
-    let mut visitor = Visitor::at_website();
-    assert_eq!(visitor.advice().text, "The file has 3 copies, but the website has one instance.");
-    assert_eq!(visitor.marks(), ["S2: a kill stops the website"]);
-    visitor.take("Kill S2");
-    visitor.wait_until(|visitor| matches!(visitor.visitors().summary, Summary::IsDown(_)));
-    assert_eq!(visitor.take("Undo, and save it"), "The website is down.");
-    visitor.take("Add a standby");
-    visitor.take("Kill S2");
-    visitor.wait_until(|visitor| matches!(visitor.visitors().summary, Summary::WasSilent(_)));
-    assert_eq!(visitor.take("More visitors"), "The standby on S3 took over. That is a failover.");
-    assert_eq!(visitor.take("Share the load"), "Visitors queue at S3, while the standby does nothing.");
-    assert_eq!(visitor.take("Kill S3"), "S1 and S3 share the visitors. That is redundancy for speed.");
-    assert_eq!(visitor.take("Undo, and add capacity"), "More visitors come than S1 can serve.");
-    for label in ["Restart S2", "Add an instance", "Kill S3", "Read the nearest copy", "Change notes.txt"] {
-        visitor.take(label);
-    }
-    visitor.wait_until(|visitor| visitor.topic() != Topic::Website(WebsiteStep::Consistency));
-    assert!(visitor.visitors().bars.iter().any(|bar| bar.answer == Answer::Old));
-    visitor.take("Next: one copy");
-    visitor.rest();
-    assert!(visitor.marks().iter().any(|mark| mark.ends_with("without its file")), "{:?}", visitor.marks());
-    for _ in 0..4 {
-        let Some(cure) = visitor.advice().meant.clone() else { break };
-        visitor.give(cure);
-        visitor.wait_until(|visitor| visitor.free_play().is_over() || visitor.advice().offer.is_some());
-    }
-    assert!(visitor.marks().is_empty() && visitor.advice().text.contains("router"), "{}", visitor.advice().text);
-    visitor.take("Finish the guide");
-    assert!(matches!(visitor.sheet(), Some(Sheet::WebsiteRecap)));
-}
-
-#[test]
 fn an_outage_shows_its_whole_length_even_if_a_write_succeeds_meanwhile() {
     let mut visitor = without_guide();
     visitor.give(Command::Crash { server: S2 });
@@ -103,6 +70,30 @@ fn an_outage_shows_its_whole_length_even_if_a_write_succeeds_meanwhile() {
     let Summary::IsDown(length) = visitor.visitors().summary else { panic!("{:?}", visitor.visitors().summary) };
     assert!((2_900..3_100).contains(&(length.as_micros() / 1_000)), "{length:?}");
     assert_eq!(visitor.visitors().page, Page::Failed);
+}
+
+#[test]
+fn a_failover_never_shows_the_waits_from_before_it() {
+    let mut visitor = without_guide();
+    visitor.give(visitor.service().with_instances(2, None));
+    visitor.rest();
+    visitor.give(Command::Kill { server: S2 });
+    assert_eq!((visitor.visitors().summary, &visitor.visitors().page), (Summary::Stalled, &Page::Loading));
+    visitor.wait_until(|visitor| {
+        let has_taken_over = visitor.service().servers(InstanceState::Active).len() == 1;
+        assert!(has_taken_over || visitor.visitors().are_waiting(), "{:?}", visitor.visitors().summary);
+        has_taken_over
+    });
+}
+
+#[test]
+fn the_kill_of_the_primary_does_not_make_the_website_faster() {
+    let mut visitor = without_guide();
+    let before = visitor.visitors().summary;
+    visitor.give(Command::Kill { server: S1 });
+    visitor.rest();
+    assert_eq!(visitor.row("notes.txt").primary, Some(S2));
+    assert!(matches!(before, Summary::Wait { .. }) && visitor.visitors().summary == before, "{before:?}");
 }
 
 #[test]
@@ -122,12 +113,13 @@ fn a_services_failover_is_not_told_as_that_of_a_file_and_a_replacement_is_no_sta
 fn reads_from_the_primary_never_show_an_old_text() {
     let mut visitor = without_guide();
     visitor.press(visitor.service().with_instances(2, None));
-    visitor.press(visitor.service().with_option(replicarium_engine::world::ServiceOption::active_active()));
+    visitor.press(visitor.service().with_option(ServiceOption::ReadFrom(ReadTarget::Primary)));
+    visitor.press(visitor.service().with_option(ServiceOption::active_active()));
     visitor.press(visitor.service().with_traffic(MANY));
     visitor.rest();
     visitor.write("notes.txt");
     visitor.wait_until(|visitor| {
-        assert_eq!(visitor.visitors().last_old_text, None);
+        assert_eq!(visitor.visitors().old_texts(), 0);
         visitor.free_play().is_over()
     });
     assert_eq!(visitor.visitors().page, Page::Served { content: Some(Content::new(b"Mine")), is_old: false });
@@ -245,6 +237,7 @@ fn the_front_page_can_get_a_website_which_a_reload_and_start_over_keep_apart() {
 
     let mut visitor = Visitor::at_website();
     visitor.take("Kill S2");
+    visitor.take("Next: Failover");
     visitor = visitor.reloaded();
     assert_eq!(visitor.topic(), Topic::Website(WebsiteStep::Failover));
     visitor.send(RunMessage::Replay);

@@ -10,8 +10,7 @@ use yew::prelude::*;
 
 use super::screen::Screen;
 use super::transport;
-use crate::free_play::FreePlay;
-use crate::free_play::guide::Topic;
+use crate::free_play::{FreePlay, Picture};
 use crate::next_step::NEXT_KEY;
 use crate::player::free_play::attack_controls;
 use crate::player::message::{Control, FreePlayMessage, Message, SearchMessage};
@@ -75,7 +74,7 @@ fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let text = |text: &str| verbatim_with(text, &names, explained);
     html! {
         <div class="prompt">
-            <>{ attack_bar(screen, free_play).or_else(|| bar(screen, picture.shown_topic)) }</>
+            <>{ attack_bar(screen, free_play).or_else(|| bar(screen, picture)) }</>
             <p class="caption" tabindex="-1">
                 <span data-testid="caption">{ lines(&picture.caption(), text) }</span>
                 { " " }
@@ -113,13 +112,17 @@ fn attack_bar(screen: &Screen<'_>, free_play: &FreePlay) -> Option<Html> {
     })
 }
 
-fn bar(screen: &Screen<'_>, topic: Topic) -> Option<Html> {
+fn bar(screen: &Screen<'_>, picture: &Picture) -> Option<Html> {
+    let topic = picture.shown_topic;
     let place = topic.heading()?;
     Some(html! {
-        <div class={classes!("guide", (!topic.is_of_website()).then_some("is-first"))} role="group" aria-label="Guide">
+        <div class="guide" role="group" aria-label="Guide">
             <div aria-hidden="true">{ for topic.steps().map(|step| html! { <i class={(step <= topic).then_some("is-reached")} /> }) }</div>
             <span data-testid="guide-step">{ place }</span>
             <button type="button" aria-label="Skip the guide" data-testid="guide-skip" onclick={screen.sends(FreePlayMessage::SkipGuide)}>{ "Skip" }</button>
+            if picture.has_hints() {
+                <button type="button" class="guide-hint" data-testid="guide-hint" onclick={screen.sends(FreePlayMessage::Hint)}>{ "Hint" }</button>
+            }
         </div>
     })
 }

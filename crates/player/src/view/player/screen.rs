@@ -73,6 +73,7 @@ impl Screen<'_> {
 
     pub(super) fn table(&self, table: &Table, has_backup_controls: bool) -> Html {
         let is_free_play = self.player.mode().free_play().is_some();
+        let guided = self.player.mode().free_play().filter(|_| !self.player.shows_all_controls());
         view::draw(
             table,
             &self.nodes.grid,
@@ -83,6 +84,7 @@ impl Screen<'_> {
                 services: self.services,
                 adds_backup: is_free_play,
                 adds_website: is_free_play,
+                scope: guided.map_or(view::ControlScope::All, |free_play| free_play.picture().controls),
                 ..view::Controls::default()
             },
         )

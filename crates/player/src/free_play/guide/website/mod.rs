@@ -1,0 +1,317 @@
+//! The website's guide. Each of its first five steps compares two experiments, and the last is a puzzle.
+//!
+//! The run pauses on each result, and only the visitor goes on. What is shown follows from the run's commands.
+
+mod experiment;
+mod puzzle;
+mod scene;
+
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::Command;
+use replicarium_stage::words::short_name;
+use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::claim::TableClaim;
+use replicarium_table::claim::guide::GuideFact;
+use replicarium_table::claim::service::ServiceFact;
+use replicarium_table::evidence::Evidence;
+use replicarium_table::grid::service::Service;
+use replicarium_table::verdicts::Verdict;
+use replicarium_table::view::ControlScope;
+use replicarium_table::website::{Design, FEW, MANY, Scene, Trigger, WEBSITE};
+
+pub(crate) use self::experiment::OBSERVATION;
+use self::experiment::{Experiment, Outcome};
+pub(super) use self::puzzle::kill_each;
+pub(crate) use self::puzzle::{Kill, with_kill};
+pub(super) use self::scene::play as play_scene;
+use self::scene::{command_of, correction, fits, victim};
+use super::{WebsiteStep, sample};
+
+const ONE_INSTANCE: Design = Design {
+    instances: 1,
+    shares_load: false,
+    calls_per_second: FEW,
+    read_from: ReadTarget::Nearest,
+    waits_for_acks: true,
+    has_one_copy: false,
+};
+const STANDBY: Design = Design { instances: 2, ..ONE_INSTANCE };
+const BUSY_STANDBY: Design = Design { calls_per_second: MANY, ..STANDBY };
+const TWO_ACTIVE: Design = Design { shares_load: true, ..BUSY_STANDBY };
+const THREE_ACTIVE: Design = Design { instances: 3, ..TWO_ACTIVE };
+const NEAREST_COPY: Design = Design { waits_for_acks: false, ..THREE_ACTIVE };
+const PRIMARY_COPY: Design = Design { read_from: ReadTarget::Primary, ..NEAREST_COPY };
+const PUZZLE: Design = Design { has_one_copy: true, ..TWO_ACTIVE };
+
+/// A caption of the visitor's moves the run on a little. It then still shows the result.
+const SLACK: Span = Span::from_millis(100);
+
+/// What the guide shows at one moment.
+pub(crate) struct Moment {
+    /// None if the usual caption applies.
+    fact: Option<ServiceFact>,
+    pub(crate) advice: Advice,
+    pub(crate) evidence: Evidence,
+    pub(crate) pause: Option<Time>,
+    pub(crate) shows_marks: bool,
+    pub(crate) controls: ControlScope,
+}
+
+impl Moment {
+    pub(crate) fn new(fact: ServiceFact, advice: Advice, evidence: Evidence) -> Self {
+        Self { fact: Some(fact), advice, evidence, pause: None, shows_marks: false, controls: ControlScope::Nothing }
+    }
+
+    /// The visitor has built something else, and so gets every control.
+    fn off_script(advice: Advice) -> Self {
+        let evidence = Evidence::default();
+        Self { fact: None, advice, evidence, pause: None, shows_marks: true, controls: ControlScope::All }
+    }
+
+    /// The caption says one thing about the website. No bad news about a file is left out.
+    pub(crate) fn replace_claims(&self, claims: &mut Vec<TableClaim>) {
+        if let Some(fact) = self.fact.clone() {
+            claims.retain(|claim| claim.is_bad_news() && !matches!(claim, TableClaim::OfService(..)));
+            claims.push(TableClaim::OfService(WEBSITE.to_owned(), fact));
+        }
+    }
+}
+
+/// What the guide keeps between two pictures. None of it is saved.
+#[derive(Clone, Default)]
+pub(crate) struct Memory {
+    /// Those of the step's problem and its cure.
+    outcomes: Option<[Option<Outcome>; 2]>,
+    kills: Option<Vec<Kill>>,
+    hints: u8,
+}
+
+impl Memory {
+    /// The run has changed.
+    pub(crate) fn forget(&mut self, is_same_step: bool) {
+        *self = Self { hints: if is_same_step { self.hints } else { 0 }, ..Self::default() };
+    }
+
+    pub(crate) fn add_hint(&mut self) {
+        self.hints = self.hints.saturating_add(1);
+    }
+
+    pub(crate) fn keep_kills(&mut self, kills: Vec<Kill>) {
+        self.kills = Some(kills);
+    }
+}
+
+/// The experiment that shows a step's problem, and the one that shows its cure. The first step has no cure yet.
+fn experiments(step: WebsiteStep) -> Option<[Experiment; 2]> {
+    let of = |design, trigger| Experiment { design, trigger };
+    Some(match step {
+        WebsiteStep::OneInstance => [of(ONE_INSTANCE, Trigger::Kill); 2],
+        WebsiteStep::Failover => [of(ONE_INSTANCE, Trigger::Kill), of(STANDBY, Trigger::Kill)],
+        WebsiteStep::SharedLoad => [of(STANDBY, Trigger::MoreVisitors), of(BUSY_STANDBY, Trigger::ShareLoad)],
+        WebsiteStep::SpareCapacity => [of(TWO_ACTIVE, Trigger::Kill), of(THREE_ACTIVE, Trigger::Kill)],
+        WebsiteStep::Consistency => [of(NEAREST_COPY, Trigger::Write), of(PRIMARY_COPY, Trigger::Write)],
+        WebsiteStep::SinglePoints | WebsiteStep::Finished => return None,
+    })
+}
+
+pub(super) fn moment(step: WebsiteStep, now: &Situation<'_>, memory: &mut Memory) -> Moment {
+    if let Some(advice) = save_own_file(now) {
+        return Moment::off_script(advice);
+    }
+    let Some([problem, cure]) = experiments(step) else {
+        return puzzle::moment(step == WebsiteStep::Finished, now, memory);
+    };
+    let Some((service, verdict)) = now.grid.shown_service().and_then(|service| Some((service, now.verdict(service)?)))
+    else {
+        return set_up(problem.design, now);
+    };
+    let [of_problem, of_cure] =
+        memory.outcomes.get_or_insert_with(|| [problem, cure].map(|experiment| experiment.outcome(now.session)));
+    let website = Website { step, now, service, verdict };
+    let is_current = |outcome: &&Outcome| outcome.is_latest && now.session.now() <= outcome.end + SLACK;
+    let before = of_problem.as_ref().map(|outcome| outcome.sample.clone());
+    let mut samples = Vec::from_iter(before);
+    let shown = if let Some(outcome) = of_cure.as_ref().filter(is_current) {
+        if step == WebsiteStep::OneInstance {
+            samples = vec![outcome.baseline.clone()];
+        }
+        website.observe(outcome, Evidence { samples, ..Evidence::default() }, website.after_cure())
+    } else if let Some(outcome) = of_problem.as_ref().filter(is_current) {
+        website.observe(outcome, Evidence::default(), website.after_problem())
+    } else if step != WebsiteStep::OneInstance && website.has(cure.design) {
+        Some(website.before(cure, Evidence { samples, live: Some(cure.title(None)), stale_read: None }))
+    } else if website.has(problem.design) {
+        // The second step begins with the result of the first.
+        samples.retain(|_| step == WebsiteStep::Failover);
+        let live = if samples.is_empty() { None } else { Some(problem.title(None)) };
+        Some(website.before(problem, Evidence { samples, live, stale_read: None }))
+    } else {
+        None
+    };
+    shown.unwrap_or_else(|| set_up(problem.design, now))
+}
+
+/// A kill of the guide may have taken the only copy of another file. After its undo, that file gets a second copy.
+fn save_own_file(now: &Situation<'_>) -> Option<Advice> {
+    let is_sample = sample::row(now).is_some_and(|row| now.rescue.is_some_and(|rescue| rescue.file == row.name));
+    if is_sample {
+        return None;
+    }
+    now.continue_rescue().filter(|advice| !matches!(advice.meant, Some(Command::Kill { .. })))
+}
+
+fn set_up(design: Design, now: &Situation<'_>) -> Moment {
+    if sample::row(now).is_none() && sample::create(now).offer.is_none() {
+        return Moment::off_script(sample::create(now));
+    }
+    let scene = Step::Scene(Scene { design, trigger: None, begins_step: false });
+    Moment::off_script(Advice::with_step("This step needs another design. Your files stay.", "Set up this step", scene))
+}
+
+/// The website at one moment of a step.
+struct Website<'a> {
+    step: WebsiteStep,
+    now: &'a Situation<'a>,
+    service: &'a Service,
+    verdict: &'a Verdict,
+}
+
+/// The headline and the request beside a result.
+struct Conclusion {
+    fact: ServiceFact,
+    advice: Advice,
+}
+
+fn go_on(text: &str, label: impl Into<String>, design: Design, trigger: Option<Trigger>) -> Advice {
+    Advice::with_step(text, label, Step::Scene(Scene { design, trigger, begins_step: true }))
+}
+
+fn retry(text: &str, label: &str, design: Design, trigger: Option<Trigger>) -> Advice {
+    Advice::with_step(text, label, Step::Scene(Scene { design, trigger, begins_step: false }))
+}
+
+impl Website<'_> {
+    fn fact(&self) -> ServiceFact {
+        ServiceFact::of(self.service, self.verdict, self.now.session)
+    }
+
+    /// Whether the cluster has a design, or is about to.
+    fn has(&self, design: Design) -> bool {
+        fits(design, self.now) || (correction(design, self.now).is_none() && !self.now.is_at_rest)
+    }
+
+    /// Asks for the action that starts an experiment.
+    fn before(&self, experiment: Experiment, evidence: Evidence) -> Moment {
+        let advice = if fits(experiment.design, self.now) { self.request(experiment) } else { None };
+        let shows_marks = self.step <= WebsiteStep::Failover;
+        let fact = match self.fact() {
+            ServiceFact::Runs { .. } if self.step == WebsiteStep::Consistency => {
+                ServiceFact::Reads(self.service.read_from)
+            }
+            fact => fact,
+        };
+        Moment { shows_marks, ..Moment::new(fact, advice.unwrap_or_default(), evidence) }
+    }
+
+    fn request(&self, Experiment { design, trigger }: Experiment) -> Option<Advice> {
+        let command = command_of(trigger, self.now)?;
+        let row = sample::row(self.now)?;
+        let server = victim(self.now)?;
+        let kill = |text: &str| Advice::offer(text, format!("Kill {server}"), command.clone());
+        Some(match (self.step, trigger) {
+            (WebsiteStep::OneInstance, _) => {
+                kill(&format!("The file has {} copies, but the website has one instance.", row.contents().count()))
+            }
+            (WebsiteStep::Failover, _) if design == ONE_INSTANCE => {
+                self.now.add_instance(self.service, 2, "A standby is a second instance that waits.")?
+            }
+            (WebsiteStep::Failover, _) => kill("Does the website survive the same kill now?"),
+            (_, Trigger::MoreVisitors) => Advice::offer("What if more visitors come?", "More visitors", command),
+            (_, Trigger::ShareLoad) => Advice::offer("A standby does nothing for speed.", "Share the load", command),
+            (_, Trigger::Kill) => kill(&format!("Can the others serve everyone if {server} dies?")),
+            (_, Trigger::Write) => retry(
+                "Replicas now get changes in the background. Does everyone see one at once?",
+                &format!("Change {}", short_name(&row.name)),
+                design,
+                Some(trigger),
+            ),
+        })
+    }
+
+    /// Shows an experiment, and then its result. None if that is not the one that the step explains.
+    fn observe(&self, outcome: &Outcome, mut evidence: Evidence, conclusion: Option<Conclusion>) -> Option<Moment> {
+        let now = self.now.session.now();
+        let Conclusion { fact, advice } = if now < outcome.end {
+            evidence.live = Some(outcome.sample.title.clone());
+            Conclusion { fact: self.meanwhile(outcome), advice: Advice::default() }
+        } else {
+            evidence.samples.push(outcome.sample.clone());
+            evidence.stale_read.clone_from(&outcome.stale_read);
+            conclusion?
+        };
+        Some(Moment { pause: Some(outcome.end.max(now)), ..Moment::new(fact, advice, evidence) })
+    }
+
+    fn meanwhile(&self, outcome: &Outcome) -> ServiceFact {
+        let is_outage_felt = self.now.monitor.is_some_and(|monitor| monitor.visitors.is_outage_felt());
+        let primary = sample::row(self.now).and_then(|row| row.primary);
+        match (self.fact(), primary) {
+            (ServiceFact::Down, _) if !is_outage_felt => ServiceFact::Guide(GuideFact::Unanswered),
+            (ServiceFact::Runs { .. }, Some(primary)) if outcome.stale_read.is_some() => {
+                ServiceFact::Guide(GuideFact::WritesTo(primary))
+            }
+            (ServiceFact::Runs { .. }, _) if outcome.sample.has_write => ServiceFact::Reads(self.service.read_from),
+            (fact, _) => fact,
+        }
+    }
+
+    fn after_problem(&self) -> Option<Conclusion> {
+        let fact = self.fact();
+        let (fact, advice) = match (self.step, &fact) {
+            (WebsiteStep::SharedLoad, ServiceFact::Overloaded { .. }) => {
+                (fact, self.request(Experiment { design: BUSY_STANDBY, trigger: Trigger::ShareLoad })?)
+            }
+            (WebsiteStep::SpareCapacity, ServiceFact::Overloaded { .. }) => {
+                (fact, retry("Two instances had no spare capacity.", "Try 3 instances", THREE_ACTIVE, None))
+            }
+            (WebsiteStep::Consistency, ServiceFact::Runs { .. }) => {
+                let text = "Try another change, with every read from the primary.";
+                let advice = retry(text, "Read from the primary", PRIMARY_COPY, Some(Trigger::Write));
+                (ServiceFact::Guide(GuideFact::StaleRead), advice)
+            }
+            _ => return None,
+        };
+        Some(Conclusion { fact, advice })
+    }
+
+    fn after_cure(&self) -> Option<Conclusion> {
+        let fact = self.fact();
+        let (fact, advice) = match (self.step, &fact) {
+            (WebsiteStep::OneInstance, ServiceFact::Down) => {
+                (fact, go_on("Its only instance was a single point of failure.", "Next: Failover", ONE_INSTANCE, None))
+            }
+            (WebsiteStep::Failover, ServiceFact::TookOver(_)) => {
+                let text = "Visitors only had to wait. What if more of them come?";
+                (fact, go_on(text, "Next: More visitors", STANDBY, Some(Trigger::MoreVisitors)))
+            }
+            (WebsiteStep::SharedLoad, ServiceFact::Shared(_)) => {
+                let label = format!("Next: Kill {}", victim(self.now)?);
+                (fact, go_on("What if one of them dies?", label, TWO_ACTIVE, Some(Trigger::Kill)))
+            }
+            (WebsiteStep::SpareCapacity, ServiceFact::Runs { active, .. }) => {
+                let text = "The third instance was spare capacity, which is now used up.";
+                (
+                    ServiceFact::Guide(GuideFact::Copes(active.clone())),
+                    go_on(text, "Next: Consistency", NEAREST_COPY, None),
+                )
+            }
+            (WebsiteStep::Consistency, ServiceFact::Runs { .. }) => {
+                let text = "The trip to the primary is the price of consistency.";
+                (ServiceFact::Guide(GuideFact::NoStaleRead), go_on(text, "Next: Your turn", PUZZLE, None))
+            }
+            _ => return None,
+        };
+        Some(Conclusion { fact, advice })
+    }
+}

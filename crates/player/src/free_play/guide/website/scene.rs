@@ -1,0 +1,184 @@
+//! Brings any cluster to the design that a step needs. It only adds commands, so the visitor's files stay.
+
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::replication::{ControlChange, PolicyChange};
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::{Command, CopyCount, ServiceOption};
+use replicarium_session::Session;
+use replicarium_table::advice::Situation;
+use replicarium_table::evidence::StaleRead;
+use replicarium_table::grid::column::{Column, ServerState};
+use replicarium_table::grid::request::ADD_SERVER;
+use replicarium_table::grid::row::FileRow;
+use replicarium_table::grid::service::{InstanceState, Service};
+use replicarium_table::grid::{Grid, view_without_traffic};
+use replicarium_table::opening::refusal;
+use replicarium_table::visitors::BARS;
+use replicarium_table::website::{Design, MANY, REPAIR_AFTER, SERVERS, Scene, Trigger};
+
+use crate::free_play::guide::{is_settled, sample};
+
+/// Each round gives one command, or waits for the cluster.
+const ROUND: Span = Span::from_millis(300);
+const ROUNDS_LIMIT: usize = 40;
+/// Full queues are empty after this time.
+const DRAINING: Span = Span::from_millis(800);
+/// Whether a visitor gets the old text depends on how the write falls between the calls. These moments cover the time
+/// in which each instance has had its turn.
+const WRITE_DELAYS_MS: u64 = 20;
+/// Every copy has a write after this time.
+pub(super) const REPLICATION: Span = Span::from_millis(200);
+
+/// Asks a question about a run that is not the one on the screen.
+pub(super) fn inspect<T>(session: &Session, question: impl FnOnce(&Situation<'_>) -> T) -> T {
+    let view = view_without_traffic(session);
+    let grid = Grid::of(session, &view);
+    question(&Situation::of(session, &view, &grid, false))
+}
+
+pub(crate) fn play(session: &mut Session, Scene { design, trigger, .. }: Scene) -> Result<(), String> {
+    let began = session.now();
+    for _ in 0..ROUNDS_LIMIT {
+        if inspect(session, |now| fits(design, now)) {
+            break;
+        }
+        if let Some(command) = inspect(session, |now| correction(design, now).filter(|_| !now.has_requests())) {
+            session.apply(command).map_err(|error| refusal(&error))?;
+        }
+        session.advance(session.now() + ROUND);
+    }
+    if session.now() > began {
+        // The chart is to show only the new design.
+        let chart = Span::from_millis(1_000 * BARS as u64 / u64::from(design.calls_per_second));
+        session.advance(session.now() + DRAINING + chart);
+    }
+    let Some(trigger) = trigger else { return Ok(()) };
+    let Some(command) = inspect(session, |now| command_of(trigger, now)) else { return Ok(()) };
+    if trigger == Trigger::Write && design.read_from != ReadTarget::Primary {
+        session.advance(session.now() + unlucky_delay(session, &command));
+    }
+    session.apply(command).map(drop).map_err(|error| refusal(&error))
+}
+
+/// The delay of a write after which a visitor gets the old text soonest, while the update is still on its way.
+fn unlucky_delay(session: &Session, write: &Command) -> Span {
+    let Some(service) = Grid::now(session).shown_service().cloned() else { return Span::ZERO };
+    let try_after = |delay: Span| {
+        let mut copy = session.clone();
+        let written = session.now() + delay;
+        copy.advance(written);
+        copy.apply(write.clone()).ok()?;
+        copy.advance(written + REPLICATION);
+        Some((StaleRead::find(written, &service, &copy)?.later.ended.since(written), delay))
+    };
+    (0..WRITE_DELAYS_MS).map(Span::from_millis).filter_map(try_after).min().map_or(Span::ZERO, |(_, delay)| delay)
+}
+
+pub(super) fn command_of(trigger: Trigger, now: &Situation<'_>) -> Option<Command> {
+    let service = now.grid.shown_service()?;
+    Some(match trigger {
+        Trigger::Kill => Command::Kill { server: victim(now)? },
+        Trigger::MoreVisitors => service.with_traffic(MANY),
+        Trigger::ShareLoad => service.with_option(ServiceOption::active_active()),
+        Trigger::Write => sample::change(sample::row(now)?),
+    })
+}
+
+/// An active instance, if possible one that takes no primary with it.
+pub(super) fn victim(now: &Situation<'_>) -> Option<ServerId> {
+    let active = now.grid.shown_service()?.servers(InstanceState::Active);
+    active.into_iter().rev().min_by_key(|server| now.grid.leads_a_file(*server))
+}
+
+pub(super) fn staying<'a>(now: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a Column> {
+    now.grid.columns.iter().filter(|column| !column.is_leaving)
+}
+
+/// Whether the cluster has the design, and has finished its work on it.
+pub(super) fn fits(design: Design, now: &Situation<'_>) -> bool {
+    let has_instances = |service: &Service| {
+        let active = if design.shares_load { design.instances } else { 1 };
+        service.ready() == usize::from(design.instances)
+            && service.servers(InstanceState::Active).len() == usize::from(active)
+    };
+    correction(design, now).is_none()
+        && !now.has_requests()
+        && now.grid.shown_service().is_some_and(has_instances)
+        && sample::row(now).is_some_and(|row| is_settled(row, now))
+}
+
+/// The next command towards a design.
+pub(super) fn correction(design: Design, now: &Situation<'_>) -> Option<Command> {
+    if let Some(command) = of_servers(now).or_else(|| of_rules(design, now)) {
+        return Some(command);
+    }
+    let Some(row) = sample::row(now) else { return sample::create(now).meant };
+    let Some(service) = now.grid.shown_service() else { return now.grid.new_website() };
+    of_file(design, row, now).or_else(|| of_service(design, service, row))
+}
+
+pub(super) fn of_servers(now: &Situation<'_>) -> Option<Command> {
+    if !now.grid.cut_lanes.is_empty() || staying(now).any(|column| column.state == ServerState::CutOff) {
+        return Some(Command::HealAll);
+    }
+    if let Some(stopped) = staying(now).find(|column| !column.is_running()) {
+        return Some(stopped.main_button().command);
+    }
+    let can_add = now.grid.limit(&ADD_SERVER).is_none();
+    if staying(now).count() < SERVERS && can_add { Some(ADD_SERVER) } else { None }
+}
+
+fn of_rules(design: Design, now: &Situation<'_>) -> Option<Command> {
+    let rules = now.grid.write_rules.as_ref()?;
+    let slow_repair =
+        Command::SetPolicy { changes: vec![PolicyChange::Control(ControlChange::RepairAfter(REPAIR_AFTER))] };
+    // A run from an earlier release would replace an instance in the middle of an experiment.
+    if now.session.settings().policy.control.repair_after < REPAIR_AFTER {
+        return Some(slow_repair);
+    }
+    if rules.waits_for_acks != design.waits_for_acks {
+        return Some(rules.toggle.clone());
+    }
+    if !design.has_one_copy {
+        return None;
+    }
+    let is_of_repair = |reset: &Command| matches!(reset, Command::SetPolicy { changes } if matches!(changes[..], [PolicyChange::Control(ControlChange::RepairAfter(_))]));
+    // A fix may have set a rule that needs several copies.
+    rules.changed.iter().map(|rule| rule.reset.clone()).find(|reset| !is_of_repair(reset))
+}
+
+fn of_file(design: Design, row: &FileRow, now: &Situation<'_>) -> Option<Command> {
+    if row.primary.is_none()
+        && let Some(advice) = now.session.advice(row.file)
+    {
+        return Some(advice.command());
+    }
+    let copies = if design.has_one_copy { CopyCount::Exactly(1) } else { CopyCount::EveryServer };
+    if row.wanted == Some(copies) {
+        return None;
+    }
+    Some(Command::SetCopies { file: row.name.clone(), copies, server: None })
+}
+
+fn of_service(design: Design, service: &Service, row: &FileRow) -> Option<Command> {
+    if service.reads.as_ref() != Some(&row.name) {
+        return Some(service.with_option(ServiceOption::Reads(Some(row.name.clone()))));
+    }
+    if service.read_from != design.read_from {
+        return Some(service.with_option(ServiceOption::ReadFrom(design.read_from)));
+    }
+    if service.shares_load != design.shares_load {
+        let mode = if design.shares_load { ServiceOption::active_active() } else { ServiceOption::active_standby() };
+        return Some(service.with_option(mode));
+    }
+    if service.wanted != design.instances {
+        // Without an instance beside the primary, each kill has only one effect.
+        let has_instance = |server: &ServerId| !service.servers(InstanceState::Free).contains(server);
+        let server = if service.wanted == design.instances + 1 { row.primary.filter(has_instance) } else { None };
+        return Some(service.with_instances(design.instances, server));
+    }
+    if service.calls_per_second == design.calls_per_second {
+        return None;
+    }
+    Some(service.with_traffic(design.calls_per_second))
+}
