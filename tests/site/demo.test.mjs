@@ -107,7 +107,7 @@ async function assertShowsUndo(figure) {
   await says(figure.locator(".table").getByTestId("server-S1"), /killed/);
   await figure.getByTestId("step-next").click();
   await says(figure.getByTestId("caption"), /^Back again$/);
-  await says(figure.getByTestId("rerun"), /^Undone: kill S1$/);
+  await says(figure.getByTestId("undone"), /^Undone: kill S1\.$/);
   assert.doesNotMatch(await figure.getByTestId("server-S1").textContent(), /killed/);
 }
 

@@ -72,6 +72,11 @@ impl Step {
         let caption = text.map(|text| Caption::plain(Topic::Step, text));
         Self { at, caption, highlight: Vec::new(), variation: None, fork: None }
     }
+
+    /// The actions that are taken back on the way to this step, in words.
+    pub(crate) fn undone(&self) -> Option<&str> {
+        self.fork.as_ref()?.undone.as_deref()
+    }
 }
 
 /// The story of a run, and the reader's place in it.
@@ -147,9 +152,9 @@ impl Walkthrough {
         &self.steps
     }
 
-    /// Whether some steps show another variation than the rest.
+    /// Whether some steps show another variation than the rest, apart from undone runs.
     pub(crate) fn has_several_runs(&self) -> bool {
-        self.steps.windows(2).any(|pair| pair[0].variation != pair[1].variation)
+        self.steps.windows(2).any(|pair| pair[0].variation != pair[1].variation && pair[1].fork.is_none())
     }
 
     /// A variation to offer at the end, preferably a new one: its number, its title, and whether a step has shown it.
@@ -165,14 +170,10 @@ impl Walkthrough {
         self.untouched.presentation().undone.contains(&variation)
     }
 
-    /// Tells the reader that the step continues after an undo, or shows a run with other settings.
-    pub(crate) fn change_of_run(&self) -> Option<String> {
-        let step = &self.steps[self.index];
-        if let Some(fork) = &step.fork {
-            return fork.undone.as_ref().map(|actions| format!("Undone: {actions}"));
-        }
-        let number = step.variation.filter(|number| !self.is_undone(*number))?;
-        Some(format!("Another run: {}", self.untouched.scenario().tries.get(number - 1)?.title))
+    /// The title of the variation that the current step shows, unless that is an undone run.
+    pub(crate) fn variation_title(&self) -> Option<&str> {
+        let number = self.steps[self.index].variation.filter(|number| !self.is_undone(*number))?;
+        Some(&self.untouched.scenario().tries.get(number - 1)?.title)
     }
 
     /// The session that has the steps, if the current step shows an undone run in its place.
@@ -206,9 +207,12 @@ impl Walkthrough {
         if matches!(self.phase, Phase::Shown(_)) { self.steps[self.index].caption.clone() } else { None }
     }
 
-    /// The text of the step that the run has just left, while it moves to the next.
+    /// The text of the step that the run has just left, while it moves to the next. An undo makes that text false.
     pub(crate) fn passed_caption(&self) -> Option<&Caption> {
-        if self.is_moving() { self.steps[self.index.checked_sub(1)?].caption.as_ref() } else { None }
+        if !self.is_moving() || self.steps[self.index].undone().is_some() {
+            return None;
+        }
+        self.steps[self.index.checked_sub(1)?].caption.as_ref()
     }
 
     /// Goes to a step, or to the last one if there are fewer. If `is_animated`, the run plays to the following step.

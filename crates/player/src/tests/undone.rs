@@ -9,6 +9,7 @@ use replicarium_engine::world::{Command, CopyCount};
 use replicarium_scenario::ScenarioView;
 use replicarium_session::{Fulfilment, Session};
 use replicarium_table::backup;
+use replicarium_table::caption::Caption;
 
 use super::FRAME_MS;
 use super::claims::runs::Random;
@@ -87,13 +88,17 @@ fn read<T>(demo: &Session, look: impl Fn(&Walkthrough, &Run) -> T) -> Vec<T> {
     (0..demo.steps().len()).map(at_step).collect()
 }
 
+fn undone_actions(story: &Walkthrough, _: &Run) -> Option<String> {
+    story.steps()[story.index()].undone().map(str::to_owned)
+}
+
 fn assert_is_rescue(demo: &Session) {
     assert_eq!(captions(demo), RESCUE);
     assert_eq!(demo.presentation().view, Some(ScenarioView::Table));
     let is_lost =
         |_: &Walkthrough, run: &Run| run.view().ledger.rows.iter().any(|row| row.verdict == Verdict::LostAcknowledged);
     assert_eq!(read(demo, is_lost), [false, true, false, false]);
-    assert_eq!(read(demo, |story, _| story.change_of_run()), [None, None, Some("Undone: kill S1".to_owned()), None]);
+    assert_eq!(read(demo, undone_actions), [None, None, Some("kill S1".to_owned()), None]);
 }
 
 #[test]
@@ -111,10 +116,10 @@ fn the_story_continues_where_the_undo_returned_to() {
     let mut run = Run::new(demo.clone());
     let mut story = Walkthrough::of(&demo).unwrap().unwrap();
     story.go_to(&mut run, 0, true);
-    for index in [1, 2] {
+    for (index, passed) in [(1, Some(RESCUE[0])), (2, None)] {
         story.go_to(&mut run, index, true);
         assert_eq!(run.clock().as_micros() / 1_000, 1_000);
-        assert_eq!(story.passed_caption().unwrap().text(), RESCUE[index - 1]);
+        assert_eq!(story.passed_caption().map(Caption::text).as_deref(), passed);
     }
     assert_eq!(story.variation(), None);
 }
@@ -165,8 +170,8 @@ fn several_undos_and_a_redo_keep_the_order_of_the_story() {
     author.session.seek(author.session.start());
     author.caption("first");
     assert_eq!(captions(&author.demo()), ["first", "a", "b", "c", "d"]);
-    let undone = read(&author.demo(), |story, _| story.change_of_run());
-    assert_eq!(undone[3].as_deref(), Some("Undone: kill S2"));
+    let undone = read(&author.demo(), undone_actions);
+    assert_eq!(undone[3].as_deref(), Some("kill S2"));
     assert!(undone[4].as_ref().unwrap().ends_with(", and 1 later action"), "{undone:?}");
     // A redo ends the run that "d" describes.
     author.draft.keep_undone(&author.session, &before_last_undo);

@@ -465,10 +465,10 @@ impl Front {
         if address::is_route(&self.fragment) {
             let text = location().and_then(|location| location.href().ok()).unwrap_or_default();
             return html! {
-                <>
+                <div class="sharing">
                     <Field id="link" label="A link to this answer, without any pasted text" {text} />
                     if run.is_some() { { exports } }
-                </>
+                </div>
             };
         }
         match (run, SHARING.get()) {

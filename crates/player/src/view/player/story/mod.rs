@@ -152,13 +152,13 @@ fn draw_stage(screen: &Screen<'_>, run: &Run, stage: &Stage, buttons: &[Button],
 }
 
 fn notices(screen: &Screen<'_>, story: &Story) -> Html {
-    // A step can follow an undo, or replay the story with other settings, and the picture alone wouldn't show that.
+    // A step can replay the story with other settings, and the picture alone wouldn't show that.
     let has_reruns = story.walkthrough().is_some_and(Walkthrough::has_several_runs);
     let is_shown = has_reruns && screen.player.notice().is_none();
-    let change = if is_shown { story.walkthrough().and_then(Walkthrough::change_of_run) } else { None };
+    let rerun = if is_shown { story.walkthrough().and_then(Walkthrough::variation_title) } else { None };
     html! {
         <div class={classes!("notices", has_reruns.then_some("reruns"))} role="status">
-            if let Some(text) = change { <p class="rerun" data-testid="rerun">{ text }</p> }
+            if let Some(title) = rerun { <p class="rerun" data-testid="rerun">{ format!("Another run: {title}") }</p> }
             { screen.notice() }
         </div>
     }

@@ -1,6 +1,7 @@
 //! The caption and the controls of a story.
 
 use replicarium_scenario::Scenario;
+use replicarium_stage::style::Icon;
 use replicarium_table::view::caption;
 use yew::prelude::*;
 
@@ -19,19 +20,25 @@ const DOTS_LIMIT: usize = 8;
 
 /// The step's text, on top of unseen copies of all texts, so that the stage keeps its size from step to step.
 pub(super) fn caption(story: &Walkthrough, is_announced: bool) -> Html {
-    let spacer = |step: &Step| html! { <span class="spacer">{ step.caption.as_ref().map(caption::parts) }</span> };
+    let spacer = |step: &Step| html! { <span class="spacer">{ undone(step, None) }{ step.caption.as_ref().map(caption::parts) }</span> };
     let caption = story.caption();
     let place = caption.as_ref().map(|_| format!("Step {} of {}.\u{a0}", story.index() + 1, story.steps().len()));
     html! {
         <div class="caption story">
             <p aria-live={if is_announced { "polite" } else { "off" }} aria-atomic="true">
                 <span class="unseen">{ place }</span>
+                { undone(&story.steps()[story.index()], Some("undone")) }
                 <span data-testid="caption">{ caption.as_ref().map(caption::parts) }</span>
             </p>
             <span class="passed" aria-hidden="true" data-testid="passed-caption">{ story.passed_caption().map(caption::parts) }</span>
             { for story.steps().iter().map(spacer) }
         </div>
     }
+}
+
+fn undone(step: &Step, test_id: Option<&'static str>) -> Option<Html> {
+    let text = format!("Undone: {}.", step.undone()?);
+    Some(html! { <><span class="step-undo" data-testid={test_id}>{ Icon::Undo.draw() }{ text }</span>{ " " }</> })
 }
 
 pub(super) struct StepControls<'a> {
