@@ -55,7 +55,7 @@ test("a write is lost on a phone by stopping at its ack", () => withLab(PHONE, e
   await lab.click("hand-in");
   await lab.expect("grade", "data-passed", "true");
   await lab.expectText("conclusion", "lost");
-  await lab.expectText("grade", "“Meet at 9” was lost.");
+  await lab.expectText("grade", "S1 waited for no replica, so only S1 had “Meet at 9”");
   await lab.assertAccessible();
   await lab.assertFitsWidth();
 }));
@@ -83,6 +83,7 @@ test("a failed design is shown its run in steps and is fixed", () => withLab(DES
   await lab.click("hand-in");
   await lab.expect("grade", "data-passed", "true");
   await lab.expectText("caption", "meets every criterion");
+  await lab.expect("review", "data-met", "true");
   await lab.expect("own-design", "data-complete", "true");
   await lab.expectText("own-design", "misses a goal");
 

@@ -35,6 +35,8 @@ pub use catalog::index::{Course, Entry, Part};
 pub use catalog::outline::Outline;
 pub use criteria::check::{is_measurement, kept};
 pub use criteria::result::Counterexample;
+#[doc(hidden)]
+pub use criteria::withstood::WithstoodFailure;
 pub use error::ExerciseError;
 pub use exercise::allowed::{Allowed, Limits, NotAllowed, is_test, name_of};
 pub use exercise::attempt::{Attempt, Running};

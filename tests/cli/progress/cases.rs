@@ -1,5 +1,6 @@
 //! Single stories of tabs, revisions and student IDs.
 
+use replicarium::exercise::Exercise;
 use replicarium::exercise::progress::{Assigned, Draft, Learner, StoredProgress};
 
 use super::tab::{KEY, Tab, course, exercise, folder_of, gradebook, read, student};
@@ -94,4 +95,42 @@ fn text_with_any_part_that_would_be_lost_is_not_whole() {
     for text in damaged.iter().map(String::as_str).chain(others) {
         assert!(!is_whole(text), "{text}");
     }
+}
+
+#[test]
+fn a_renamed_exercise_has_its_mark_again_under_its_first_name() {
+    let mut tab = Tab::default();
+    tab.submit(&exercise("lose-memo", 1), true, 1);
+    tab.submit(&exercise("new-name", 1), false, 2);
+    tab.progress = read(&tab.progress.text());
+    assert!(tab.standing("lose-memo").has_passed());
+}
+
+#[test]
+fn in_practice_a_slip_takes_back_one_variant_and_earns_no_points() {
+    let short = exercise("in-a-row", 3);
+    let exercise =
+        Exercise::parse(&short.file, &short.source.replace("streak = 2", "streak = 4")).expect("it is valid");
+    let counts = |tab: &mut Tab| {
+        [(1, true), (2, true), (3, true), (4, false), (5, true), (6, true)].map(|(now, is_right)| {
+            tab.submit(&exercise, is_right, now);
+            tab.standing("in-a-row").streak(&exercise).practice_length()
+        })
+    };
+    let mut tab = Tab::default();
+    assert_eq!(counts(&mut tab), [1, 2, 3, 2, 3, 4]);
+    let handed_in = tab.all_answers() + &tab.submission("in-a-row").expect("it has an answer");
+    assert!(!handed_in.contains("carried"), "{handed_in}");
+    tab.progress.import(read(&tab.all_answers()));
+    let standing = tab.standing("in-a-row");
+    let streak = standing.streak(&exercise);
+    assert_eq!((standing.is_done(), standing.has_passed()), (true, false));
+    assert_eq!((streak.practice_length(), streak.length()), (4, 2));
+    tab.submit(&exercise, true, 7);
+    tab.submit(&exercise, true, 8);
+    assert!(tab.standing("in-a-row").has_passed());
+
+    let mut assigned = Tab::of(student("a"), 1);
+    assert_eq!(counts(&mut assigned)[4..], [1, 2]);
+    assert!(!assigned.standing("in-a-row").is_done());
 }

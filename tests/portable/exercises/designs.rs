@@ -335,7 +335,7 @@ fn a_miss_names_the_cause_in_its_own_run() {
     let grade = graded(&current("plan-the-recovery"), design);
     assert!(is_met(&grade, "loss") && grade.criteria[1].found.contains("has to replay"), "{grade:#?}");
     let outage = &graded(&current("eight-nines"), "").criteria[0];
-    assert!(outage.found.ends_with("2 disks that fail together can lose photo.png."), "{outage:?}");
+    assert!(outage.found.starts_with("photo.png can spare only 1 of its 5 shards, so 2 disks"), "{outage:?}");
 }
 
 #[test]

@@ -63,11 +63,7 @@ fn a_criterion_that_already_holds_scores_only_with_the_others() {
     let points = |grade: &Grade| grade.criteria.iter().map(|one| (one.passed, one.score)).collect::<Vec<_>>();
     let undone = graded(&exercise, "");
     assert_eq!(points(&undone), [(true, 0), (false, 0)]);
-    assert!(
-        undone.criteria[0].told().starts_with("This is met, but it earns points only once you also meet “"),
-        "{:?}",
-        undone.criteria
-    );
+    assert!(undone.criteria[0].told().starts_with("This counts only once you also meet “"), "{:?}", undone.criteria);
     // The reason comes first, and then the finding.
     assert!(undone.criteria[1].told().starts_with("Nobody wrote. notes.txt on S1 contains "), "{:?}", undone.criteria);
     let done = graded(&exercise, WRITE);

@@ -4,7 +4,7 @@ use replicarium::exercise::{Attempt, Exercise, Question, Right};
 use replicarium::session::exact_span;
 use replicarium::sim::{Span, Time};
 
-use super::credit::current;
+use super::credit::{current, revision};
 
 fn variants(id: &str) -> impl Iterator<Item = Exercise> {
     let exercise = current(id);
@@ -78,4 +78,17 @@ fn the_stated_event_that_sets_a_moment_off_is_accepted_and_no_other() {
             assert!(accepted.eq(cause), "{} is at {moment:?}: {}", question.id, variant.text);
         }
     }
+}
+
+#[test]
+fn a_moment_before_the_restart_keeps_its_mark_only_in_the_revision_that_accepted_it() {
+    let accepts_early = |exercise: Exercise| {
+        let mut variants = (1..).map(|seed| exercise.drawn(seed).expect("it reads well"));
+        let variant = variants.find(|variant| variant.text.contains("restarts at")).expect("there is one");
+        let question = &variant.questions[1];
+        let right = right(&variant, question);
+        let Right::Moment(Some(moment)) = right else { panic!("{}", variant.text) };
+        question.judge(&right, &exact_span(Span::from_micros(moment.as_micros() - 80_000))).0
+    };
+    assert!(accepts_early(revision("certain-from-when", 5)) && !accepts_early(current("certain-from-when")));
 }

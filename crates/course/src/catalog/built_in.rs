@@ -164,6 +164,7 @@ pub const EARLIER_REVISIONS: &[(&str, &str)] = &texts![
     "revisions/4/certain-from-when",
     "revisions/4/repair",
     "revisions/4/whose-ack-is-late",
+    "revisions/5/certain-from-when",
 ];
 
 macro_rules! workshop {

@@ -1,5 +1,6 @@
 //! Checks whether an attempt meets a criterion, first by its search, and then one seed at a time.
 
+use std::mem::discriminant;
 use std::sync::Arc;
 
 use replicarium_engine::notation::exact;
@@ -10,7 +11,7 @@ use replicarium_session::{Fulfilment, Session};
 
 use crate::criteria::depth::Depth;
 use crate::criteria::fault_search::FaultSearch;
-use crate::criteria::key_moment::is_about_nines;
+use crate::criteria::key_moment::{finding, is_about_nines};
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::criteria::rubric::CriterionRules;
 use crate::criteria::tolerance::{Tolerance, ToleranceCheck};
@@ -164,8 +165,9 @@ impl CriterionCheck {
                         Some(writes) => evidence::of_lost_write(*session, &finding.faults, &writes),
                         None => evidence::of_harm(*session, &finding.faults, &done),
                     };
+                    let found = cause::followed_by(cause::of_harm(&session, &done), &finding.sentence);
                     let run = Some(Box::new(Counterexample { session, from: audited.at }));
-                    return Some(self.name_case(CriterionResult::Missed(finding.sentence, run), seed));
+                    return Some(self.name_case(CriterionResult::Missed(found, run), seed));
                 } else {
                     (vec![audited.sentence()], None)
                 }
@@ -261,21 +263,14 @@ impl Criterion {
         }
         let mut sentences: Vec<String> = Vec::new();
         for (expectation, result) in self.expectations.iter().zip(session.judge(&self.expectations)) {
-            let found = if hides_goal { session.observation(expectation, &result) } else { result.sentence };
-            let is_of_shards =
-                matches!(expectation.condition, Condition::Copies { .. }) && session.description().splits_files();
-            let found = if is_of_shards {
-                found.replace("fresh copies", "current shards").replace("fresh copy", "current shard")
-            } else {
-                found
-            };
+            let found = finding(session, expectation, &result, hides_goal);
             if result.fulfilment != Fulfilment::Met {
                 return Err(narration::narrate(missed(session, expectation, found, run()), Some(expectation)));
             }
             sentences.push(found);
         }
-        if explains_success && let Some(first) = self.expectations.first() {
-            sentences[0] = cause::explained(session, first, &sentences[0]);
+        if explains_success && let Some(main) = self.main_expectation() {
+            sentences[0] = cause::explained(session, main, &sentences[0]);
         }
         if self.invariants {
             if let Some(violation) = session.violations().first() {
@@ -287,6 +282,12 @@ impl Criterion {
             sentences.push("Every invariant held.".to_owned());
         }
         Ok(sentences)
+    }
+
+    /// The first expectation, or the last of its kind, since those before it usually lead up to that one.
+    fn main_expectation(&self) -> Option<&Expectation> {
+        let kind = discriminant(&self.expectations.first()?.condition);
+        self.expectations.iter().rfind(|expectation| discriminant(&expectation.condition) == kind)
     }
 
     /// The seeds under which it is checked: its own range and the secret seeds, or else the exercise's one seed.
@@ -313,7 +314,7 @@ fn missed(
         let from = session.now().since(session.start());
         return match evidence::of_loss(session.clone()) {
             Some((session, loss)) => {
-                CriterionResult::Missed(format!("{found} {loss}"), Some(Box::new(Counterexample { session, from })))
+                CriterionResult::Missed(format!("{loss} {found}"), Some(Box::new(Counterexample { session, from })))
             }
             None => CriterionResult::Missed(found, None),
         };

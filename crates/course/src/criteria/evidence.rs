@@ -2,6 +2,7 @@
 
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{ClientId, Content, Span};
+use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, OutcomeView, Placement, ReadFrom};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Fault, Harm, HarmDone, WritesInFlight};
@@ -69,16 +70,40 @@ pub(crate) fn await_answers(session: &mut Session, limit: Span) -> Vec<OutcomeVi
     }
 }
 
+/// Destroys as many disks with the first file as it survives. Returns that run, and a sentence about it.
+pub(crate) fn of_survived_disks(mut session: Session) -> Option<(Session, String)> {
+    let row = session.ledger().rows.into_iter().next()?;
+    let mut destroyed = Vec::new();
+    for (server, _) in row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh) {
+        let mut worse = session.clone();
+        worse.apply(Command::Kill { server: *server }).ok()?;
+        if !worse.ledger().rows.first()?.verdict.is_intact() {
+            break;
+        }
+        session = worse;
+        destroyed.push(*server);
+    }
+    session.advance(session.now() + POLL);
+    let sentence = format!("With {} destroyed at once, {} is still intact.", listed(&destroyed), row.name);
+    (!destroyed.is_empty()).then_some((session, sentence))
+}
+
 /// Destroys disks with the first file until it is lost. Returns that run, and a sentence on what it took.
 pub(crate) fn of_loss(mut session: Session) -> Option<(Session, String)> {
     let row = session.ledger().rows.into_iter().next()?;
     let holders = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).map(|(server, _)| *server);
+    let all = holders.clone().count();
     for (count, server) in (1..).zip(holders) {
         session.apply(Command::Kill { server }).ok()?;
         if !session.ledger().rows.first()?.verdict.is_intact() {
+            let name = &row.name;
+            let pieces = if session.description().splits_files() { "shards" } else { "copies" };
             let sentence = match count {
-                1 => format!("One failed disk can lose {}.", row.name),
-                _ => format!("{count} disks that fail together can lose {}.", row.name),
+                1 => format!("{name} has no redundancy, so one failed disk can lose it."),
+                _ => format!(
+                    "{name} can spare only {} of its {all} {pieces}, so {count} disks that fail together can lose it.",
+                    count - 1
+                ),
             };
             session.advance(session.now() + POLL);
             return Some((session, sentence));

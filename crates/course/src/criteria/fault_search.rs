@@ -8,6 +8,7 @@ use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::analysis::{Coverage, Progress, Search, SearchError, SearchFault, SearchGoal, SearchSettings};
 
+use crate::criteria::cause;
 use crate::criteria::depth::Depth;
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::exercise::attempt::Running;
@@ -67,9 +68,18 @@ pub(crate) enum FaultSearch {
     Building(Box<Running>, SearchSettings),
     /// The search, the time at which it began, and the number of schedules so far.
     Exploring(Box<Search>, Span, Option<Progress>),
-    /// Plays the failing run, and has its description and the time at which the search began.
-    Replaying(Box<Running>, String, Span),
+    /// Plays the failing run.
+    Replaying(Box<Running>, Failure),
     Ended(CriterionResult),
+}
+
+/// What a search has found.
+pub(crate) struct Failure {
+    goal: SearchGoal,
+    file: String,
+    sentence: String,
+    /// The time of its first fault.
+    from: Span,
 }
 
 impl FaultSearch {
@@ -105,7 +115,10 @@ impl FaultSearch {
                 }
                 let result = search.finish()?;
                 let Some(found) = result.counterexample else {
-                    return Ok(Self::Ended(CriterionResult::Met(with_untried(result.sentence, &result.coverage))));
+                    // The bound is about destroying any disks, which is not what the criterion asks.
+                    let bound = result.coverage.bound_sentence().map(|bound| format!(" {bound}"));
+                    let sentence = result.sentence.replacen(&bound.unwrap_or_default(), "", 1);
+                    return Ok(Self::Ended(CriterionResult::Met(with_untried(sentence, &result.coverage))));
                 };
                 let times = found.scenario.plan.iter().map(|timed| timed.at.since(Time::ZERO));
                 let from = times.filter(|time| *time >= began).min().unwrap_or(began);
@@ -115,13 +128,16 @@ impl FaultSearch {
                     first.ends_with(" was lost") || found.sentence.to_lowercase().contains(&first.to_lowercase())
                 };
                 let why = found.why.split_once(". ").filter(is_repeated).map_or(found.why.as_str(), |(_, rest)| rest);
-                Self::Replaying(Box::new(running), format!("{} {why}", found.sentence), from)
+                let sentence = format!("{} {why}", found.sentence);
+                Self::Replaying(Box::new(running), Failure { goal: found.goal, file: found.file, sentence, from })
             }
-            Self::Replaying(mut running, sentence, from) => {
+            Self::Replaying(mut running, failure) => {
                 if running.step() {
-                    return Ok(Self::Replaying(running, sentence, from));
+                    return Ok(Self::Replaying(running, failure));
                 }
+                let Failure { goal, file, sentence, from } = failure;
                 let session = running.finish().session;
+                let sentence = cause::followed_by(cause::of_search(&session, goal, &file), &sentence);
                 Self::Ended(CriterionResult::Missed(sentence, Some(Box::new(Counterexample { session, from }))))
             }
             ended @ Self::Ended(_) => ended,

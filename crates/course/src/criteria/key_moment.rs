@@ -47,7 +47,27 @@ impl Criterion {
                 .map(|(expectation, result)| (settled_at(session, expectation, result), expectation))
                 .max_by_key(|(at, _)| *at)?,
         };
-        Some((at, judge_at(&mut session.clone(), expectation, at)?.sentence))
+        let mut then = session.clone();
+        let result = judge_at(&mut then, expectation, at)?;
+        Some((at, finding(&then, &Expectation { at, ..expectation.clone() }, &result, false)))
+    }
+}
+
+/// What was observed, and the goal unless it `hides_goal`.
+pub(crate) fn finding(
+    session: &Session,
+    expectation: &Expectation,
+    result: &ExpectationResult,
+    hides_goal: bool,
+) -> String {
+    // The number of servers that a design needs is the answer to its challenge.
+    let is_answer = matches!(expectation.condition, Condition::Count { counted: Counted::Servers, .. });
+    let found =
+        if hides_goal || is_answer { session.observation(expectation, result) } else { result.sentence.clone() };
+    if matches!(expectation.condition, Condition::Copies { .. }) && session.description().splits_files() {
+        found.replace("fresh copies", "current shards").replace("fresh copy", "current shard")
+    } else {
+        found
     }
 }
 

@@ -12,3 +12,4 @@ mod partial;
 pub(crate) mod result;
 pub(crate) mod rubric;
 pub(crate) mod tolerance;
+pub(crate) mod withstood;

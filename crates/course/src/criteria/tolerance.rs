@@ -118,7 +118,7 @@ impl ToleranceCheck {
         };
         if let Some(done) = tolerance.forbidden(&harms, before.ledger().rows.len()) {
             let session = evidence::of_harm(before.clone(), &tolerance.faults(failure, before), &done);
-            let state = if tolerance.loses_disks { "destroyed" } else { "down" };
+            let state = tolerance.state();
             let when = match tolerance.after_write {
                 None => "",
                 Some(AfterWrite::WithLag(_)) if failure.servers.len() == before.view().servers.len() => "",
@@ -128,7 +128,7 @@ impl ToleranceCheck {
             let sentence =
                 format!("With {} {state}{when}, {}.", failure.name, cause::first_sentence(&harm_clause(&done)));
             return Some(CriterionResult::Missed(
-                sentence,
+                cause::followed_by(cause::of_harm(&session, &done), &sentence),
                 Some(Box::new(Counterexample { session, from: tolerance.at })),
             ));
         }
@@ -137,29 +137,15 @@ impl ToleranceCheck {
     }
 
     fn success(&self) -> String {
-        let Tolerance { count, is_of_zones, loses_disks, harms, .. } = &self.tolerance;
+        let Tolerance { count, is_of_zones, loses_disks, .. } = &self.tolerance;
         let noun = if *is_of_zones { "zone" } else { "server" };
         let cases = self.failures.len();
         let subject = match count {
             1 => format!("Each {noun}"),
             _ => format!("Each of the {cases} sets of {count} {noun}s"),
         };
-        let services = match self.session.scenario().declared_services().as_slice() {
-            [only] => service_name(only),
-            _ => "every service".to_owned(),
-        };
-        let kept = |harm: &Harm| match harm {
-            Harm::LosesData => "the files stored until then survived".to_owned(),
-            Harm::StopsReads => "reads continued".to_owned(),
-            Harm::StopsWrites => "writes continued".to_owned(),
-            Harm::StopsService => format!("{services} still answered"),
-            Harm::OverloadsService if harms.ends_with(&[Harm::StopsService, *harm]) => {
-                "kept up with its traffic".to_owned()
-            }
-            Harm::OverloadsService => format!("{services} kept up with its traffic"),
-        };
         let verb = if *loses_disks { "destroyed" } else { "taken down" };
-        let kept = listed(&harms.iter().map(kept).collect::<Vec<_>>());
+        let kept = self.tolerance.kept(&self.session);
         let sentence = format!("{subject} was {verb} in turn, and {kept}.");
         if let Some(name) = &self.withheld {
             return format!(
@@ -196,6 +182,45 @@ fn harm_clause(done: &HarmDone) -> String {
 impl Tolerance {
     pub fn keeps_data(&self) -> bool {
         self.harms.contains(&Harm::LosesData)
+    }
+
+    fn state(&self) -> &'static str {
+        if self.loses_disks { "destroyed" } else { "down" }
+    }
+
+    /// What a design that passes has kept, as a clause.
+    fn kept(&self, session: &Session) -> String {
+        let harms = &self.harms;
+        let services = match session.scenario().declared_services().as_slice() {
+            [only] => service_name(only),
+            _ => "every service".to_owned(),
+        };
+        let kept = |harm: &Harm| match harm {
+            Harm::LosesData => "the files stored until then survived".to_owned(),
+            Harm::StopsReads => "reads continued".to_owned(),
+            Harm::StopsWrites => "writes continued".to_owned(),
+            Harm::StopsService => format!("{services} still answered"),
+            Harm::OverloadsService if harms.ends_with(&[Harm::StopsService, *harm]) => {
+                "kept up with its traffic".to_owned()
+            }
+            Harm::OverloadsService => format!("{services} kept up with its traffic"),
+        };
+        listed(&harms.iter().map(kept).collect::<Vec<_>>())
+    }
+
+    /// The run of the largest failure in a design that passes, with a request that succeeds, and a sentence about it.
+    pub fn withstood(&self, session: &Session) -> Option<(Session, String)> {
+        let failure = self.failures(session).into_iter().rev().max_by_key(|failure| failure.servers.len())?;
+        let (before, _) = self.prepared(session, &failure.servers);
+        let harm = *self.harms.last()?;
+        let scenario = session.scenario();
+        let files = match harm {
+            Harm::StopsService | Harm::OverloadsService => scenario.declared_services(),
+            _ => scenario.files.iter().map(|(name, ..)| name.clone()).collect(),
+        };
+        let faults = self.faults(&failure, &before);
+        let run = evidence::of_harm(before, &faults, &HarmDone { harm, files, client: None, reason: String::new() });
+        Some((run, format!("With {} {}, {}.", failure.name, self.state(), self.kept(session))))
     }
 
     /// Every set of `count` servers or zones, or all of them if the design has fewer. It stops just past the limit.

@@ -267,7 +267,7 @@ impl Grading {
                 None => self.rubric.condition_for_points(criteria, &criterion.id),
             };
             graded.score = 0;
-            graded.feedback = format!("This is met, but it earns points only {condition}.");
+            graded.feedback = format!("This counts only {condition}.");
         }
     }
 

@@ -39,7 +39,7 @@ impl Streak {
     /// What a submission says about its tries, if it is [the last one that counted](Self::last).
     #[must_use]
     pub fn provenance(&self) -> Provenance {
-        let streak = Self { tries: 0, right: false, ..self.clone() };
+        let streak = Self { tries: 0, right: false, carried: 0, ..self.clone() };
         Provenance { tries: Some(self.tries), streak: Some(streak), ..Provenance::default() }
     }
 }

@@ -132,6 +132,9 @@ impl Progress {
         if counts {
             let mut streak = standing.streak(exercise);
             streak.answer(exercise, learner.assigned_seed(&exercise.id), &submission.answers, new.number);
+            if !learner.is_practising() {
+                streak.carried = 0;
+            }
             let counted = GradedTry { seed: Some(submission.seed), streak: Some(streak), ..new };
             self.record_mut(&exercise.id, &learner.owner()).add([counted]);
         }
@@ -157,7 +160,7 @@ impl Progress {
             grade.require_streak(streak.length(), needed);
         }
         let record = self.record_mut(&exercise.id, &learner.owner());
-        record.is_done |= grade.passed;
+        record.is_done |= grade.passed || exercise.streak().is_some_and(|needed| streak.practice_length() >= needed);
         record.add(awaited.map(|one| GradedTry {
             revision: Some(exercise.revision),
             seed: Some(submission.seed),

@@ -76,7 +76,9 @@ impl GradedTry {
         let is_code = self.seed.is_none() && self.submission.is_some();
         let number = if is_code { i64::from(self.number) } else { -i64::from(self.number) };
         let began = Reverse(self.began.unwrap_or(Timestamp::MAX));
-        (used, self.has_answer(), began, number, self.score, self.text())
+        // A file that was handed in lacks the count of practice, and importing it must not lower that.
+        let carried = self.streak.as_ref().map(|streak| streak.carried);
+        (used, self.has_answer(), began, number, self.score, carried, self.text())
     }
 }
 

@@ -36,6 +36,12 @@ impl Learner {
         self.assignment.is_some()
     }
 
+    /// Whether the student works on their own, for no assignment and on no platform.
+    #[must_use]
+    pub fn is_practising(&self) -> bool {
+        !self.is_assigned() && !self.is_on_platform
+    }
+
     /// The student's ID, if they work for an assignment.
     #[must_use]
     pub fn assigned_student(&self) -> Option<&str> {

@@ -75,7 +75,8 @@ impl Progress {
             file.names.insert(owner.clone(), Register::new(Some(name.to_owned()), 0));
         }
         for id in self.ids().filter(|id| only.is_none_or(|only| only == *id)) {
-            let Standing { tries, began, is_done, own, .. } = self.standing(learner, id);
+            let Standing { tries, began, is_done, mut own, .. } = self.standing(learner, id);
+            own.iter_mut().filter_map(|one| one.streak.as_mut()).for_each(|streak| streak.carried = 0);
             if is_done || !own.is_empty() {
                 let record = Record { tries, began, is_done, graded: own, ..Record::default() };
                 file.record_mut(id, &owner).merge(record);

@@ -44,6 +44,9 @@ pub struct Streak {
     /// Whether the sequence avoids the stories of the last variants. Those of earlier releases don't.
     #[serde(default)]
     pub(crate) varied: bool,
+    /// In practice, the count that was left after the miss before these tries. It earns no points, and is never handed in.
+    #[serde(default)]
+    pub(crate) carried: u32,
 }
 
 impl Exercise {
@@ -85,7 +88,15 @@ impl Streak {
     /// No tries yet, in the sequence that begins with this seed. `is_revealed` skips that first variant.
     #[must_use]
     pub fn new(first_seed: u64, is_revealed: bool) -> Self {
-        Self { first_seed, start: Whole(is_revealed.into()), answers: Vec::new(), tries: 0, right: false, varied: true }
+        Self {
+            first_seed,
+            start: Whole(is_revealed.into()),
+            answers: Vec::new(),
+            tries: 0,
+            right: false,
+            varied: true,
+            carried: 0,
+        }
     }
 
     /// The seed with which its sequence begins.
@@ -98,6 +109,15 @@ impl Streak {
     #[must_use]
     pub fn length(&self) -> u32 {
         if self.right { self.answered() } else { 0 }
+    }
+
+    /// The count in practice, where a miss takes back only one right variant.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn practice_length(&self) -> u32 {
+        let tries = self.carried.saturating_add(self.answered());
+        // A missed try is not counted either.
+        if self.right || self.answers.is_empty() { tries } else { tries.saturating_sub(2) }
     }
 
     /// The number of the last try that counted, or 0.
@@ -159,6 +179,7 @@ impl Streak {
         }
         let first = if self.used() == 0 { exercise.seed } else { assigned.unwrap_or(self.first_seed) };
         if !self.right || first != self.first_seed {
+            self.carried = self.practice_length();
             self.start = Whole(self.used());
             self.answers.clear();
         }
@@ -173,6 +194,9 @@ impl Streak {
         let mut text = format!("{{ first_seed = {}, start = {}, answers = [{answers}]", self.first_seed, self.start.0);
         if self.varied {
             text += ", varied = true";
+        }
+        if self.carried > 0 {
+            let _ = write!(text, ", carried = {}", self.carried);
         }
         if self.tries > 0 {
             let _ = write!(text, ", tries = {}, right = {}", self.tries, self.right);

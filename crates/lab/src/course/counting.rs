@@ -3,6 +3,8 @@
 use replicarium_course::progress::Standing;
 use replicarium_course::{Exercise, Submission};
 
+use crate::course::assignment;
+
 /// The views read this, since deriving it parses the exercise's file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Counting {
@@ -10,6 +12,10 @@ pub(crate) struct Counting {
     pub(crate) needed: Option<u32>,
     /// How many variants in a row are right.
     pub(crate) length: u32,
+    /// The count that the page shows. In practice a wrong answer takes back only one variant, so it can exceed `length`.
+    pub(crate) count: u32,
+    /// Whether the student practises on their own, and so has that gentler count.
+    pub(crate) forgives_slips: bool,
     /// The seed of the variant that counts next.
     pub(crate) next_seed: Option<u64>,
     /// Whether the current try doesn't count.
@@ -23,9 +29,13 @@ impl Counting {
         if !exercise.kind.is_of_questions() {
             return Self::default();
         }
+        let streak = standing.streak(exercise);
+        let forgives_slips = standing.learner().is_practising() && !assignment::is_assessment();
         Self {
             needed: exercise.streak(),
-            length: standing.streak(exercise).length(),
+            length: streak.length(),
+            count: if forgives_slips { streak.practice_length() } else { streak.length() },
+            forgives_slips,
             next_seed: standing.next_seed(exercise),
             is_practice: !standing.is_latest(exercise, answered) && !standing.counts(exercise),
             is_solved_without_streak: standing.is_solved_without_streak(exercise),

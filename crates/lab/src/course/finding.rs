@@ -21,19 +21,14 @@ impl Finding {
         let is_run = |(run, _): &(&str, &str)| run.starts_with("In a rerun with") || *run == "In your own run";
         let (run, found) = found.split_once(": ").filter(is_run).unwrap_or(("", &found));
         // The criterion's title already states this goal.
-        let found = &without_fault_count(found).replace(" The goal is to lose one.", "");
+        let found = &found.replace(" The goal is to lose one.", "");
         let is_quoted = |end: usize| found[..end].rfind('“') > found[..end].rfind('”');
-        let mut ends = found.match_indices(". ").map(|(end, _)| end + 1).filter(|end| !is_quoted(*end));
-        let end = ends.nth(usize::from(begins_with_outcome(found)));
+        let end = found.match_indices(". ").map(|(end, _)| end + 1).find(|end| !is_quoted(*end));
         let (reason, rest) = found.split_at(end.unwrap_or(found.len()));
+        let rest = without_fault_count(rest.trim());
         let rerun = run.strip_prefix("In a rerun").map(|settings| format!(" This was a rerun{settings}."));
         Self { reason: reason.to_owned(), details: format!("{rest}{}", rerun.unwrap_or_default()).trim().to_owned() }
     }
-}
-
-/// Whether the first sentence says only what happened, and leaves the reason to the second.
-fn begins_with_outcome(found: &str) -> bool {
-    found.starts_with("An acknowledged write to ") || found.starts_with("No files lost ")
 }
 
 /// The search counts its faults from those of the criterion, which the student doesn't see.
@@ -80,9 +75,9 @@ mod tests {
     }
 
     #[test]
-    fn a_loss_that_the_search_found_comes_with_its_cause() {
-        let found = Finding::of("With 2 further faults, an acknowledged write to a is lost. Only S1 had it. S1 died.");
-        assert_eq!(found.reason, "An acknowledged write to a is lost. Only S1 had it.");
+    fn the_details_leave_out_how_many_faults_the_search_added() {
+        let found = Finding::of("Only S1 had it. With 2 further faults, an acknowledged write to a is lost.");
+        assert_eq!(found.details, "An acknowledged write to a is lost.");
     }
 
     #[test]
@@ -97,8 +92,9 @@ mod tests {
             use_caption_words(&mut grade, &exercise, &submission, &counterexamples);
             Finding::of(&grade.criteria[0].found)
         };
-        assert_eq!(found(exercise.solutions.first()).reason, "“Meet at 9” was lost.");
+        let lost = found(exercise.solutions.first()).reason;
+        assert!(lost.starts_with("S1 waited for no replica, so only S1 had “Meet at 9”"), "{lost}");
         let survived = found(exercise.wrong.get(1)).reason;
-        assert!(survived.ends_with("“Meet at 8” is on S2 and S3."), "{survived}");
+        assert!(survived.starts_with("S2 and S3 already had “Meet at 8” on disk"), "{survived}");
     }
 }

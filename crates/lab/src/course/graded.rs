@@ -46,6 +46,7 @@ pub(crate) fn draw(
         );
     };
     let is_right = is_right(grade);
+    let is_solved = grade.passed || (is_right && opened.is_solved_as_practice());
     let exercise = &opened.exercise;
     // The streak's progress replaces the note on the streak, which comes last.
     let notes = &grade.notes[..grade.notes.len().saturating_sub(usize::from(opened.open_streak().is_some()))];
@@ -68,10 +69,10 @@ pub(crate) fn draw(
                 }
             </ul>
             { for notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="quiet-note">{ note }</p> }) }
-            if grade.passed && opened.explains_answers() && let Some(takeaway) = takeaway {
+            if is_solved && opened.explains_answers() && let Some(takeaway) = takeaway {
                 { takeaway }
             }
-            if grade.passed && opened.submitted.is_none() {
+            if is_solved && opened.submitted.is_none() {
                 { for next_exercise.map(|entry| next(entry, "next")) }
             }
             if opened.submitted.is_none() {
@@ -141,13 +142,23 @@ fn streak_progress(opened: &Opened, act: &Callback<Act>) -> Html {
     let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::Variant));
     let can_continue = opened.grade.is_some() || counting.is_practice;
     let streak = opened.open_streak().map(|(length, needed)| {
-        let advice = match &opened.grade {
-            Some(grade) if !counting.is_practice && !is_right(grade) => "A wrong answer starts the count again.",
-            Some(_) | None => "The points count once all are right.",
+        let is_miss = opened.grade.as_ref().is_some_and(|grade| !counting.is_practice && !is_right(grade));
+        let count = counting.count;
+        let progress = if count >= needed {
+            "You have solved it as practice.".to_owned()
+        } else if count > length {
+            format!("{count} of {needed} variants right.")
+        } else {
+            format!("{length} of {needed} variants right in a row.")
         };
-        html! {
-            <p key="streak" data-testid="streak"><b>{ format!("{length} of {needed} variants right in a row.") }</b>{ " " }{ advice }</p>
-        }
+        let advice = match is_miss {
+            true if counting.forgives_slips => "A wrong answer takes back one variant.".to_owned(),
+            true => "A wrong answer starts the count again.".to_owned(),
+            false if count >= needed => format!("Points to hand in take {needed} in a row, and you have {length}."),
+            false if count > length => "Reach the full count to solve it as practice.".to_owned(),
+            false => "The points count once all are right.".to_owned(),
+        };
+        html! { <p key="streak" data-testid="streak"><b>{ progress }</b>{ " " }{ advice }</p> }
     });
     let remark = match counting.needed {
         Some(_) if opened.submitted.is_some() => {
@@ -183,6 +194,11 @@ impl Opened {
         Some((self.counting.length, needed)).filter(|(length, needed)| length < needed)
     }
 
+    /// Whether the student has the count of a streak despite a slip.
+    fn is_solved_as_practice(&self) -> bool {
+        self.open_streak().is_some_and(|(_, needed)| self.counting.count >= needed)
+    }
+
     /// The student's best score in a build or break challenge.
     fn best_score(&self) -> Option<Score> {
         self.standing.score().filter(|_| !self.exercise.kind.is_of_questions() && self.submitted.is_none())
@@ -192,6 +208,10 @@ impl Opened {
     pub(crate) fn headline(&self, grade: &Grade) -> String {
         let verdict = if is_right(grade) { "Correct" } else { "Not correct" };
         match self.open_streak() {
+            Some(_) if self.is_solved_as_practice() && !self.counting.is_practice => "Solved as practice".to_owned(),
+            Some((length, needed)) if self.counting.count > length && !self.counting.is_practice => {
+                format!("{verdict}: {} of {needed}", self.counting.count)
+            }
             Some((length, needed)) if !self.counting.is_practice => format!("{verdict}: {length} of {needed} in a row"),
             _ if self.counting.is_practice && !self.counting.is_solved_without_streak => {
                 format!("{verdict}, as practice")

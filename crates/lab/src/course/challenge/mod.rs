@@ -1,5 +1,6 @@
 //! A challenge on the simple view: a panel with the task and the allowed controls, and the stage with one caption.
 
+mod answer;
 mod design;
 mod moves;
 mod panel;
@@ -12,7 +13,7 @@ mod tests;
 mod view;
 
 use gloo::timers::callback::Timeout;
-use replicarium_course::{Attempt, Entry, Kind, Question};
+use replicarium_course::{Attempt, Entry, Kind};
 use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::world::Command;
 use replicarium_player::view::embedded::EmbeddedStage;
@@ -20,6 +21,7 @@ use replicarium_player::view::keyboard::FocusKeeper;
 use replicarium_session::Session;
 use yew::prelude::*;
 
+use self::answer::AnswerRun;
 use self::design::Design;
 use self::moves::{Choice, Moves, Verb};
 use self::playback::{Advance, Playback};
@@ -29,7 +31,7 @@ use crate::act::Act;
 use crate::act::course::ExerciseAct;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
-use crate::course::opened::{JUST_AFTER, Opened};
+use crate::course::opened::Opened;
 use crate::course::{CourseAct, ask};
 use crate::labels::{self, Shared};
 
@@ -223,7 +225,7 @@ impl Challenge {
             Message::Frame(at_ms) => {
                 let frame_ms = self.ticker.frame(at_ms);
                 match &mut self.review {
-                    Some(review) => drop(review.story.tick(&mut review.playback.run, frame_ms)),
+                    Some(review) => review.tick(frame_ms),
                     None => self.hypothetical.as_mut().unwrap_or(&mut self.own).run.approach(frame_ms),
                 }
             }
@@ -291,7 +293,7 @@ impl Challenge {
             }
             Message::See(question, at) => {
                 let asked = exercise.questions.iter().find(|one| one.id == question);
-                self.see(opened, asked, at);
+                self.play_answer(opened, AnswerRun::of_wrong(opened, asked, at));
             }
         }
     }
@@ -339,19 +341,17 @@ impl Challenge {
         self.notice = None;
         let exercise = &opened.exercise;
         if exercise.kind.is_of_questions() {
-            if !opened.shows_answers() {
-                return;
+            if opened.shows_answers() {
+                self.play_answer(opened, AnswerRun::of_result(opened));
             }
-            let is_wrong = |question: &&Question| opened.verdicts.get(&question.id).is_some_and(|one| !one.is_right);
-            let question = exercise.questions.iter().find(is_wrong).or(exercise.questions.first());
-            let at = question.and_then(|question| opened.verdicts.get(&question.id)?.see);
-            self.see(opened, question, at.unwrap_or(exercise.scenario.until));
         } else if let Some(criterion) = decisive(exercise, grade, |id| opened.counterexamples.contains_key(id)) {
             self.show_criterion(opened, &criterion.id);
         } else if grade.passed && exercise.kind == Kind::Build {
             self.is_testing = false;
             self.restart(opened);
             self.notice = Some("This design meets every criterion.".to_owned());
+            self.review = opened.last_submission.as_ref().and_then(|design| Review::of_solved_design(exercise, design));
+            self.review.iter_mut().for_each(Review::replay);
         }
     }
 
@@ -364,20 +364,12 @@ impl Challenge {
             Some(run) => Review::of_missed(exercise, criterion, run, &graded.found),
             None => Review::of_met(exercise, criterion, opened.last_submission.as_ref()?, &graded.found),
         });
+        self.review.iter_mut().for_each(Review::replay);
     }
 
-    /// Shows a moment of the run in which a question's answer is judged.
-    fn see(&mut self, opened: &Opened, question: Option<&Question>, at: Span) {
-        let exercise = &opened.exercise;
-        let given =
-            question.and_then(|one| one.answers.iter().find(|answer| Some(&answer.id) == opened.answers.get(&one.id)));
-        let supposes = given.filter(|answer| !answer.overrides.is_empty() || !answer.commands.is_empty());
-        self.hypothetical = supposes.and_then(|answer| {
-            let scenario = exercise.varied(&answer.overrides).ok()?;
-            Some(Playback::new(exercise, Attempt::run(&scenario, exercise.seed, &answer.commands).session))
-        });
-        let at = (at + JUST_AFTER).min(exercise.scenario.until);
-        self.hypothetical.as_mut().unwrap_or(&mut self.own).seek(at);
+    fn play_answer(&mut self, opened: &Opened, run: AnswerRun) {
+        self.hypothetical = run.supposed.map(|session| Playback::new(&opened.exercise, session));
+        self.hypothetical.as_mut().unwrap_or(&mut self.own).play(run.from, run.to);
     }
 
     fn keep_explaining(&mut self, ctx: &Context<Self>) {

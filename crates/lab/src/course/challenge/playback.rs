@@ -73,6 +73,12 @@ impl Playback {
         self.run.seek(self.session().start() + to);
     }
 
+    /// Plays the run from one time to another.
+    pub(super) fn play(&mut self, from: Span, to: Span) {
+        self.seek(from);
+        self.run.hurry_to(self.session().start() + to);
+    }
+
     /// Advances the run, but not past `limit`. If the student `can_act`, idle periods pass in several parts.
     pub(super) fn advance(&mut self, advance: Advance, limit: Span, can_act: bool) {
         self.run.arrive();

@@ -8,10 +8,12 @@ use replicarium_player::walkthrough::{Step, Walkthrough, steps_of};
 use replicarium_session::Session;
 
 use super::playback::Playback;
-use crate::course::assignment;
+use crate::course::finding::Finding;
 
 /// The most steps that are shown before the deciding moment.
 const STEPS_LIMIT: usize = 11;
+/// How long before its first step a replay begins. A step comes up to a millisecond after its events.
+const LEAD_IN: Span = Span::from_millis(20);
 
 pub(super) struct Review {
     pub(super) playback: Playback,
@@ -20,15 +22,13 @@ pub(super) struct Review {
     pub(super) is_met: bool,
     /// The settings in which the run differs from the student's.
     pub(super) rerun: Option<String>,
-    /// What is true at the deciding moment.
+    /// Why the run met or missed the criterion.
     conclusion: String,
-    /// Whether the conclusion is an audit's finding, which names both the fault and its harm.
-    is_audit: bool,
     pub(super) story: Walkthrough,
 }
 
 /// The criterion whose run says most about a grade: the first that is missed in a run, or else the main goal of a break
-/// challenge. A design that passes has no single run that proves it.
+/// challenge.
 pub(super) fn decisive<'a>(
     exercise: &'a Exercise,
     grade: &Grade,
@@ -50,9 +50,18 @@ impl Review {
         found: &str,
     ) -> Option<Self> {
         let session = exercise.graded_run(submission, criterion).ok()?;
-        let (at, conclusion) = criterion.deciding_moment(&session)?;
+        let (at, _) = criterion.deciding_moment(&session)?;
         let steps = narrated(&session, Span::ZERO, at);
-        Self::new(exercise, session, criterion, true, &shown_conclusion(conclusion, found), steps)
+        Self::new(exercise, session, criterion, true, &Finding::of(found).reason, steps)
+    }
+
+    /// A run in which a design that passes survives its failure.
+    pub(super) fn of_solved_design(exercise: &Exercise, submission: &Submission) -> Option<Self> {
+        let run = exercise.withstood_failure(submission)?;
+        let criterion = exercise.criteria.iter().find(|criterion| criterion.id == run.criterion)?;
+        let steps = narrated(&run.session, run.from, run.session.now().since(run.session.start()));
+        let conclusion = run.session.named(format!("This design meets every criterion. {}", run.sentence));
+        Self::new(exercise, run.session, criterion, true, &conclusion, steps)
     }
 
     /// The run that misses a criterion. `found` is what the grade says about it.
@@ -70,16 +79,13 @@ impl Review {
         let is_audited = session.now() != session.start() + session.scenario().until;
         let deciding =
             || if is_audited || is_found { None } else { criterion.delayed_to(run.from).deciding_moment(&session) };
-        let (conclusion, steps) = if !written_steps.is_empty() {
-            (session.scenario().teaches.clone(), written_steps)
-        } else if let Some((at, conclusion)) = deciding() {
-            (shown_conclusion(conclusion, found), narrated(&session, run.from, at))
+        let steps = if written_steps.is_empty() {
+            let end = deciding().map_or_else(|| session.now().since(session.start()), |(at, _)| at);
+            narrated(&session, run.from, end)
         } else {
-            let end = session.now().since(session.start());
-            (found.to_owned(), narrated(&session, run.from, end))
+            written_steps
         };
-        let review = Self::new(exercise, session, criterion, false, &conclusion, steps)?;
-        Some(Self { is_audit: is_audited && !is_found, ..review })
+        Self::new(exercise, session, criterion, false, &Finding::of(found).reason, steps)
     }
 
     fn new(
@@ -94,7 +100,7 @@ impl Review {
         let mut playback = Playback::new(exercise, session);
         let story = Walkthrough::at_end(&mut playback.run, steps)?;
         let rerun = of.changed_settings_in(&exercise.scenario);
-        Some(Self { playback, title: of.title.clone(), is_met, rerun, conclusion, is_audit: false, story })
+        Some(Self { playback, title: of.title.clone(), is_met, rerun, conclusion, story })
     }
 
     /// Goes to the next step or to the previous one.
@@ -103,20 +109,29 @@ impl Review {
         self.story.go_to(&mut self.playback.run, index, true);
     }
 
-    /// Whether the narrator's caption would only repeat the harm that the conclusion reports.
-    pub(super) fn is_narration_redundant(&self) -> bool {
-        self.is_audit
+    /// Plays the run from just before its first step to its last.
+    pub(super) fn replay(&mut self) {
+        let run = &mut self.playback.run;
+        self.story.go_to(run, 0, false);
+        let first = run.clock();
+        self.story.go_to(run, usize::MAX, false);
+        let last = run.clock();
+        self.playback.play(Span::from_micros(first.as_micros().saturating_sub(LEAD_IN.as_micros())), last);
     }
 
-    /// The conclusion, while the deciding moment is shown.
+    /// Advances by one frame.
+    pub(super) fn tick(&mut self, frame_ms: f64) {
+        if self.story.is_over() {
+            self.playback.run.approach(frame_ms);
+        } else {
+            self.story.tick(&mut self.playback.run, frame_ms);
+        }
+    }
+
+    /// The conclusion, while the run plays to the deciding moment or shows it.
     pub(super) fn conclusion(&self) -> Option<&str> {
         self.story.is_over().then_some(&self.conclusion)
     }
-}
-
-/// The sentence about the deciding moment names the criterion's goal, so an assessment shows the grade's instead.
-fn shown_conclusion(conclusion: String, found: &str) -> String {
-    if assignment::is_assessment() { found.to_owned() } else { conclusion }
 }
 
 /// The moments between two times, and then the later time itself.

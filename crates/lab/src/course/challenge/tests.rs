@@ -1,12 +1,15 @@
 //! The challenges are solved with nothing but the simple view's controls.
 
-use replicarium_course::{Attempt, BUILT_IN, EARLIER_REVISIONS, Exercise, Grade, Grading, Kind, Secret, Submission};
-use replicarium_engine::sim::NodeId;
-use replicarium_engine::world::{Role, ServerStatus, ServerView};
+use replicarium_course::{
+    Attempt, BUILT_IN, Deciding, EARLIER_REVISIONS, Exercise, Grade, Grading, Kind, PossibleAnswer, Secret, Submission,
+};
+use replicarium_engine::sim::{NodeId, Span, Time};
+use replicarium_engine::world::{Event, EventKind, Role, ServerStatus, ServerView};
 use replicarium_scenario::exact_span;
 use replicarium_session::Session;
 use replicarium_stage::scene::{Detail, Scene};
 
+use super::answer::AnswerRun;
 use super::design::Design;
 use super::moves::{Choice, Moves};
 use super::playback::{Advance, Playback};
@@ -82,7 +85,7 @@ fn submit(exercise: &Exercise, submission: &Submission) -> (Grade, Option<Review
         let found = &grade.criteria.iter().find(|one| one.id == criterion.id).unwrap().found;
         match run_of(&criterion.id) {
             Some(run) => Review::of_missed(exercise, criterion, run, found),
-            None => Review::of_met(exercise, criterion, submission, ""),
+            None => Review::of_met(exercise, criterion, submission, found),
         }
     });
     (grade, review)
@@ -322,6 +325,77 @@ fn the_caption_calls_a_write_lost_at_the_moment_at_which_the_loss_is_complete() 
         }
         let (is_right, feedback) = question.judge(&right, &exact_span(playback.run.clock()));
         assert!(is_right, "{}: {}: {feedback}", exercise.text, caption(&playback));
+    }
+}
+
+#[test]
+fn no_stop_is_accepted_as_the_complete_loss_before_the_event_that_sets_it_off() {
+    for seed in 1..=20 {
+        let exercise = challenge("certain-from-when").drawn(seed).unwrap();
+        let question = &exercise.questions[1];
+        let right = question.right(&exercise, &Attempt::run(&exercise.scenario, seed, &[])).unwrap();
+        let is_accepted = |at: Span| question.judge(&right, &exact_span(at)).0;
+        let mut stated = exercise.scenario.plan.iter().map(|timed| timed.at.since(Time::ZERO));
+        let event = stated.find(|at| is_accepted(*at)).unwrap();
+        let mut playback = Playback::new(&exercise, Session::new(&exercise.scenario, seed));
+        while playback.run.clock() < event {
+            assert!(!is_accepted(playback.run.clock()), "{}: {:?}", exercise.text, playback.run.clock());
+            playback.advance(Advance::Next, exercise.scenario.until, false);
+            playback.run.arrive();
+        }
+    }
+}
+
+/// The run that is played after the right answers, or after this answer to the first question in place of the right one.
+fn after_answers(exercise: &Exercise, first: Option<&str>) -> AnswerRun {
+    let own = Attempt::run(&exercise.scenario, exercise.seed, &[]);
+    let mut opened = Opened::new(exercise.clone());
+    for question in &exercise.questions {
+        let right = question.solution(&question.right(exercise, &own).unwrap()).unwrap();
+        opened.answers.insert(question.id.clone(), right);
+    }
+    opened.answers.extend(first.map(|answer| (exercise.questions[0].id.clone(), answer.to_owned())));
+    let mut deciding = Deciding::from(own);
+    while opened.decide(&mut deciding) {}
+    AnswerRun::of_result(&opened)
+}
+
+#[test]
+fn right_answers_play_the_real_run() {
+    for exercise in [challenges(Kind::Diagnose), challenges(Kind::Order)].concat() {
+        let run = after_answers(&exercise, None);
+        assert!(run.supposed.is_none() && run.from < run.to, "{}", exercise.id);
+    }
+}
+
+#[test]
+fn a_wrong_answer_plays_another_run_only_if_the_question_is_about_other_runs() {
+    assert!(after_answers(&challenge("what-next"), Some("nothing")).supposed.is_none());
+    let exercise = challenge("which-setting");
+    let supposes = |answer: &&PossibleAnswer| after_answers(&exercise, Some(&answer.id)).supposed.is_some();
+    let answers = &exercise.questions[0].answers;
+    assert_eq!(answers.iter().filter(supposes).count(), answers.len() - 1);
+}
+
+#[test]
+fn every_solved_design_is_played_through_its_failure() {
+    for exercise in challenges(Kind::Build) {
+        let submission = Submission::of(&exercise, exercise.solutions.first());
+        let mut review = Review::of_solved_design(&exercise, &submission).unwrap();
+        let conclusion = review.conclusion().unwrap().to_owned();
+        let end = review.playback.run.clock();
+        let events = review.playback.session().events();
+        let is_stop =
+            |event: &Event| matches!(event.kind, EventKind::ServerKilled { .. } | EventKind::ServerCrashed { .. });
+        assert!(events.incidents().iter().any(is_stop), "{}: {conclusion}", exercise.id);
+        let session = review.playback.session();
+        // A restore may lose the writes since the backup.
+        let is_restored = session.recoveries().iter().any(|recovery| recovery.finished.is_some());
+        assert!(session.losses().is_empty() || is_restored, "{}: {conclusion}", exercise.id);
+        review.replay();
+        assert!(review.playback.run.is_moving() && review.playback.run.clock() < end, "{}", exercise.id);
+        review.playback.run.arrive();
+        assert_eq!((review.playback.run.clock(), review.conclusion()), (end, Some(&*conclusion)), "{}", exercise.id);
     }
 }
 

@@ -52,12 +52,7 @@ impl Challenge {
             let class = if review.is_met { "good" } else { "bad" };
             let own = review.story.caption().map(|caption| caption.text());
             return match review.conclusion() {
-                Some(conclusion) => html! {
-                    <>
-                        if !review.is_narration_redundant() { { narration(own.as_deref()) }{ " " } }
-                        <b {class} data-testid="conclusion">{ plain(&rounded(conclusion)) }</b>
-                    </>
-                },
+                Some(conclusion) => html! { <b {class} data-testid="conclusion">{ plain(&rounded(conclusion)) }</b> },
                 None => narration(own.as_deref()),
             };
         }

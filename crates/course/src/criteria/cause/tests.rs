@@ -1,0 +1,103 @@
+//! Every missed goal of the built-in challenges begins with its cause.
+
+use std::fmt::Write as _;
+
+use super::first_sentence;
+use crate::{BUILT_IN, Exercise, Kind, Submission, grade};
+
+fn challenges() -> impl Iterator<Item = Exercise> {
+    let all = BUILT_IN.iter().map(|(id, text)| Exercise::parse(&format!("{id}.toml"), text).unwrap());
+    all.filter(|exercise| exercise.kind != Kind::Lesson)
+}
+
+/// Likely attempts beyond those in the exercises' files.
+fn further_attempts(id: &str) -> &'static [&'static str] {
+    match id {
+        "within-a-budget" => &[
+            r#"set = ["cluster.zones = ['A', 'B', 'C']", "protocol.acks = all"]"#,
+            r#"set = ["cluster.zones = ['A', 'B', 'C']", "protocol.acks = 1", "protocol.ack_when = in memory"]"#,
+        ],
+        "two-disks-too-many" => {
+            &["at = [{ time = '1 s', pause = 'S6' }, { time = '2 s', write = { file = 'photo.png', size = '60 kB' } }]"]
+        }
+        "get-a-stale-read" => &["at = [{ time = '1 s', read = { file = 'notes.txt', from = 'S2' } }]"],
+        _ => &[],
+    }
+}
+
+/// The cause of each missed goal in the empty attempt and in each wrong one, and of each goal that an attack meets.
+fn causes(exercise: &Exercise) -> String {
+    let mut attempts = vec![("Nothing changed".to_owned(), Submission::new(exercise))];
+    let solution = exercise.solutions.last().filter(|_| exercise.kind == Kind::Break);
+    attempts.extend(solution.map(|trial| ("A solution".to_owned(), Submission::of(exercise, Some(trial)))));
+    attempts.extend(exercise.wrong.iter().map(|trial| (trial.title.clone(), Submission::of(exercise, Some(trial)))));
+    for attempt in further_attempts(&exercise.id) {
+        let text = Submission::new(exercise).text().unwrap() + attempt;
+        attempts.push(((*attempt).to_owned(), Submission::read("attempt.toml", &text).unwrap()));
+    }
+    let mut text = format!("# {}\n", exercise.id);
+    for (title, submission) in attempts {
+        writeln!(text, "{title}").unwrap();
+        let grade = grade(exercise, &submission).unwrap();
+        for one in grade.criteria.iter().filter(|one| !one.passed || (grade.passed && exercise.kind == Kind::Break)) {
+            let names_run = one.found.starts_with("In a rerun") || one.found.starts_with("In your own run");
+            let found = if names_run { one.found.split_once(": ").unwrap().1 } else { &one.found };
+            writeln!(text, "  {}: {}.", one.id, first_sentence(found)).unwrap();
+        }
+    }
+    text
+}
+
+/// After a change, run it with `REPLICARIUM_BLESS=1`, and read each sentence that differs in `causes.txt`.
+#[test]
+#[ignore = "slow"]
+fn each_likely_attempt_gets_its_cause() {
+    let exercises: Vec<Exercise> = challenges().filter(|exercise| exercise.questions.is_empty()).collect();
+    let found: String = std::thread::scope(|scope| {
+        let threads: Vec<_> = exercises.iter().map(|exercise| scope.spawn(|| causes(exercise))).collect();
+        threads.into_iter().map(|thread| thread.join().unwrap()).collect()
+    });
+    if std::env::var_os("REPLICARIUM_BLESS").is_some() {
+        std::fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/src/criteria/cause/causes.txt"), &found).unwrap();
+        return;
+    }
+    let recorded = include_str!("causes.txt");
+    for (found, recorded) in found.lines().zip(recorded.lines()) {
+        assert_eq!(found, recorded);
+    }
+    assert_eq!(found.lines().count(), recorded.lines().count());
+}
+
+/// The reason for an answer to a question is the author's, and `see` is the moment that the page then plays.
+#[test]
+fn each_answer_to_a_question_has_a_reason_and_a_moment() {
+    for exercise in challenges().filter(|exercise| !exercise.questions.is_empty()) {
+        for variant in (1..=10).map(|seed| exercise.drawn(seed).unwrap()) {
+            for question in &variant.questions {
+                let place = format!("{} {} under seed {}", variant.id, question.id, variant.seed);
+                assert!(question.moment.iter().all(|one| !one.early.is_empty() && !one.late.is_empty()), "{place}");
+                for answer in &question.answers {
+                    assert!(!answer.because.is_empty() && answer.see.is_some(), "{place}: {}", answer.id);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_met_goal_reports_no_loss_that_it_did_not_test() {
+    let exercise = challenges().find(|exercise| exercise.id == "within-a-budget").unwrap();
+    let text = Submission::new(&exercise).text().unwrap() + further_attempts(&exercise.id)[1];
+    let power = &grade(&exercise, &Submission::read("attempt.toml", &text).unwrap()).unwrap().criteria[1];
+    assert!(power.passed && !power.found.contains("before it is on any disk"), "{power:?}");
+}
+
+#[test]
+fn no_feedback_says_how_many_servers_the_website_needs() {
+    let exercise = challenges().find(|exercise| exercise.id == "keep-the-website-up").unwrap();
+    for trial in [None, exercise.wrong.last()] {
+        let fewest = grade(&exercise, &Submission::of(&exercise, trial)).unwrap().criteria.pop().unwrap();
+        assert_eq!((fewest.id.as_str(), fewest.score), ("fewest", 0));
+        assert!(!fewest.told().contains("three") && !fewest.told().contains("is met"), "{fewest:?}");
+    }
+}
