@@ -144,7 +144,7 @@ test("a laptop shows the task, the settings and the result together, and the rul
 }));
 
 test("a phone shows the explanation of a right answer", () => withLab({ ...PHONE, height: 664 }, exercise("how-long-it-waits"), async (lab) => {
-  await lab.click("answer-first", "lock-wait");
+  await lab.click("answer-second", "lock-wait");
   await lab.find("grade");
   await lab.locate(".judged.right:focus");
   assert.deepEqual(await lab.measure(outOfSight, ".judged"), []);

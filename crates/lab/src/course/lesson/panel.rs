@@ -106,7 +106,7 @@ impl Panel<'_> {
             Some(pause) => self.button(
                 pause.action.as_deref().unwrap_or("Continue"),
                 "go-on",
-                "lesson-go primary",
+                "lesson-go next",
                 Message::Proceed,
             ),
         };
