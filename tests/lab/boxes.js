@@ -84,7 +84,7 @@
       const node = walker.currentNode;
       const parent = node.parentElement;
       // What explains a word floats over the page, as long as the pointer happens to be on the word.
-      if (!node.textContent.trim() || parent.closest('[role=tooltip], svg, select, option, textarea, .visually-hidden, .hidden, details:not([open]) > :not(summary), [aria-hidden=true], .marks, .bands')) continue;
+      if (!node.textContent.trim() || parent.closest('[role=tooltip], svg, select, option, textarea, .unseen, .hidden, details:not([open]) > :not(summary), [aria-hidden=true], .marks, .bands')) continue;
       const range = document.createRange();
       range.selectNodeContents(node);
       const box = range.getBoundingClientRect();

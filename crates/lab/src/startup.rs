@@ -128,7 +128,7 @@ impl Component for Startup {
                     <section key="panes" class="panes-shell"></section>
                 </main>
                 <footer key="footer"><div class="log"></div></footer>
-                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">
+                <div key="spoken" class="unseen" aria-live="polite" data-testid="spoken">
                     { announced.map(|pending| format!("Opening {}. Press Cancel to stop.", pending.what()))
                         .unwrap_or_default() }
                 </div>

@@ -36,12 +36,12 @@ pub(crate) fn Outcomes(props: &Props) -> Html {
     let table = |caption: &'static str, rows: Vec<&OutcomeRow>| {
         html! {
             <table>
-                <caption class="visually-hidden">{ caption }</caption>
+                <caption class="unseen">{ caption }</caption>
                 <thead>
                     <tr>
-                        <th scope="col"><span class="visually-hidden">{ "Metric" }</span></th>
-                        <th scope="col">{ letter(Side::A) }<span class="visually-hidden">{ &labels[0] }</span></th>
-                        <th scope="col">{ letter(Side::B) }<span class="visually-hidden">{ &labels[1] }</span></th>
+                        <th scope="col"><span class="unseen">{ "Metric" }</span></th>
+                        <th scope="col">{ letter(Side::A) }<span class="unseen">{ &labels[0] }</span></th>
+                        <th scope="col">{ letter(Side::B) }<span class="unseen">{ &labels[1] }</span></th>
                         <th scope="col">{ "B − A" }</th>
                     </tr>
                 </thead>

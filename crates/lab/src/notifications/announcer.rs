@@ -51,7 +51,7 @@ impl Announcer {
     }
 
     pub(super) fn view(&self) -> Html {
-        html! { <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.text }</div> }
+        html! { <div key="spoken" class="unseen" aria-live="polite" data-testid="spoken">{ &self.text }</div> }
     }
 }
 

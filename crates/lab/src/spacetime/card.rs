@@ -146,7 +146,7 @@ pub(crate) fn EventCard(Props { details, act }: &Props) -> Html {
                     { for details.conclusion.details.iter().map(|detail| format!(" {detail}")) }
                 </p>
             }
-            <h3 key="title" class="visually-hidden">{ "What led to it" }</h3>
+            <h3 key="title" class="unseen">{ "What led to it" }</h3>
             if details.left_out > 0 {
                 <p key="before" class="kicker">{ format!("{} earlier events are not shown.", details.left_out) }</p>
             }

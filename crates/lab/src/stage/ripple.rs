@@ -215,7 +215,7 @@ fn ack(server: ServerId, has_acked: bool) -> Html {
                 if has_acked { <path d="M-3.5 0L-1 3L4 -2.5" /> }
             </svg>
             <span key="name" aria-hidden="true">{ server.to_string() }</span>
-            <span key="told" class="visually-hidden">{ text }</span>
+            <span key="told" class="unseen">{ text }</span>
         </span>
     }
 }

@@ -30,7 +30,7 @@ impl Challenge {
         html! {
             <section key="stage" class="lesson-view" aria-label="Stage" data-moving={shown.run.is_moving().to_string()}>
                 <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(opened) }</div>
-                <div class="visually-hidden" aria-live="polite" data-testid="pause">{ self.pause(opened) }</div>
+                <div class="unseen" aria-live="polite" data-testid="pause">{ self.pause(opened) }</div>
                 { self.stage.draw(&shown.run, &button, None, None) }
                 <div class="challenge-violation" role="status" data-testid="violation-notice">{ for ViolationView::first(shown.run.session()).map(|violation| plain(&violation.notice())) }</div>
                 <div class="challenge-time">

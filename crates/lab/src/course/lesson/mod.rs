@@ -145,7 +145,7 @@ impl Component for Lesson {
                 { panel::Panel { props, playback: &self.playback, shows_hint: self.shows_hint, send: &send }.draw() }
                 <section class="lesson-view" aria-label="Stage">
                     <div class="lesson-caption" aria-live={live} aria-atomic="true" aria-hidden={is_task.then_some("true")} data-testid="caption">{ self.caption(&props.opened) }</div>
-                    <div class="visually-hidden" aria-live="polite" aria-atomic="true" data-testid="task-status">{ verdict::spoken(&self.playback, &next) }</div>
+                    <div class="unseen" aria-live="polite" aria-atomic="true" data-testid="task-status">{ verdict::spoken(&self.playback, &next) }</div>
                     { self.stage.draw(&self.playback.run, &button, highlighted, seek.as_ref()) }
                     if is_review { { slider::draw("Replay", self.playback.run.clock(), self.playback.end(), &send.reform(Message::Seek)) } }
                 </section>
@@ -314,7 +314,7 @@ impl Lesson {
                 (Some(pause), _) => {
                     let next = next_step::sentence(pause.action.as_deref().unwrap_or("Continue"));
                     let spoken: Vec<String> = playback.run.outage_sentences().chain([next]).collect();
-                    html! { <>{ plain(&pause.text) }<span class="visually-hidden">{ format!("\u{a0}{}", spoken.join(" ")) }</span></> }
+                    html! { <>{ plain(&pause.text) }<span class="unseen">{ format!("\u{a0}{}", spoken.join(" ")) }</span></> }
                 }
                 (None, Some(observation)) => html! { <div class="moving">{ markdown(&observation.text) }</div> },
                 (None, None) => Html::default(),

@@ -175,8 +175,8 @@ fn cell(cell: &Cell) -> Html {
     match cell {
         Cell::Value(value) => html! { { value } },
         Cell::Missing(reason) => html! {
-            <span class="missing" title={*reason}><span aria-hidden="true">{ "–" }</span><span class="visually-hidden">{ *reason }</span></span>
+            <span class="missing" title={*reason}><span aria-hidden="true">{ "–" }</span><span class="unseen">{ *reason }</span></span>
         },
-        Cell::Blank => html! { <span class="visually-hidden">{ "not applicable" }</span> },
+        Cell::Blank => html! { <span class="unseen">{ "not applicable" }</span> },
     }
 }

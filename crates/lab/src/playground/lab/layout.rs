@@ -75,7 +75,7 @@ impl Lab {
                     } else if let Some(story) = self.story.view(self.monitor.snapshot(), act) {
                         { story }
                     } else {
-                        <h1 key="title" class="visually-hidden">{ session.scenario().title() }</h1>
+                        <h1 key="title" class="unseen">{ session.scenario().title() }</h1>
                     }
                     { self.center(&locks) }
                     if self.policy.is_editor_open() {
@@ -153,7 +153,7 @@ impl Lab {
         html! {
             <div class="page comparing" data-testid="comparing">
                 <Header key="header" scenario={session.scenario().clone()} seed={session.seed()} theme={theme::shown()} comparison={comparison.title()} act={act.clone()} />
-                <h1 key="title" class="visually-hidden">{ comparison.title() }</h1>
+                <h1 key="title" class="unseen">{ comparison.title() }</h1>
                 { compare::view::setup(comparison, act) }
                 { compare::view::worlds(comparison, act) }
                 <div key="toasts" class="toasts">{ self.notifications.view_toast(act) }</div>
