@@ -75,6 +75,12 @@ test("Save the submission holds the best try after a worse one", () => withLab(D
   await lab.click("save-answers");
   assert.match((await lab.download("submission")).text, /protocol\.acks = 1/);
   await lab.expectText("toast", "your earlier try");
+
+  // As after a revision, there is a mark but no result.
+  await lab.click("open-lab", "again", "close-lab");
+  await lab.find("best");
+  await lab.click("save-answers");
+  assert.match((await lab.download("submission")).text, /protocol\.acks = 1/);
 }));
 
 test("the editor's draft follows the other tab", () => withLab(DESKTOP, "#/editor", async (first) => {
