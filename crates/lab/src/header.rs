@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replicarium_player::view::share::Page;
 use replicarium_scenario::Scenario;
+use replicarium_stage::style::Icon;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -77,9 +78,9 @@ impl Component for Header {
                     title="Lessons and challenges">{ icon("M2 3.5c2-1 4-1 6 0 2-1 4-1 6 0v9c-2-1-4-1-6 0-2-1-4-1-6 0zM8 3.5v9") }<span>{ "Course" }</span></a>
                 <key="new">{ (comparison.is_none() && !in_course).then(|| new_cluster_button(act)) }</>
                 <button key="share" data-testid="share" title="A link, a picture or a file of this run (S)"
-                    onclick={act.reform(|_| Act::Share(Page::Share))}>{ "Share" }</button>
+                    onclick={act.reform(|_| Act::Share(Page::Share))}>{ Icon::Share.draw() }{ "Share" }</button>
                 <button key="more" class="is-icon more-open" aria-label="More" title="More" aria-expanded={is_open.to_string()} data-testid="more"
-                    onclick={ctx.link().callback(move |_| Message::More(!is_open))}>{ icon("M3 8h.01M8 8h.01M13 8h.01") }</button>
+                    onclick={ctx.link().callback(move |_| Message::More(!is_open))}>{ Icon::Ellipsis.draw() }</button>
                 { menu(ctx, is_open) }
             </section>
         })
@@ -135,7 +136,7 @@ fn seed_field(seed: u64, act: &Callback<Act>) -> Html {
 fn new_cluster_button(act: &Callback<Act>) -> Html {
     html! {
         <button key="new" class="new-cluster" data-testid="new-cluster" aria-label="New cluster" title="Start an empty cluster of your own design"
-            onclick={act.reform(|_| Act::Open(Dialog::NewCluster))}>{ icon("M8 3v10M3 8h10") }<span>{ "New cluster" }</span></button>
+            onclick={act.reform(|_| Act::Open(Dialog::NewCluster))}>{ Icon::Plus.draw() }<span>{ "New cluster" }</span></button>
     }
 }
 

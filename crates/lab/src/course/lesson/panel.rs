@@ -103,12 +103,9 @@ impl Panel<'_> {
         // It stays the same element, so that it keeps the focus from pause to pause.
         let button = match playback.pause() {
             None => self.button("Skip ahead", "to-bound", "lesson-go", Message::Skip),
-            Some(pause) => self.button(
-                pause.action.as_deref().unwrap_or("Continue"),
-                "go-on",
-                "lesson-go next",
-                Message::Proceed,
-            ),
+            Some(pause) => {
+                self.button(pause.action.as_deref().unwrap_or("Continue"), "go-on", "lesson-go next", Message::Proceed)
+            }
         };
         let unscripted = if playback.plan.has_captions { None } else { opened.exercise.observation.as_ref() };
         html! {
