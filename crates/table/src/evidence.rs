@@ -60,12 +60,9 @@ impl Sample {
         }
     }
 
-    pub fn waits(&self) -> Option<String> {
-        Some(format!("waits up to {} ms", milliseconds(self.longest_wait()?)))
-    }
-
     pub fn sentence(&self) -> String {
-        let waits = self.waits().map(|waits| format!(", with {waits}")).unwrap_or_default();
+        let waits =
+            self.longest_wait().map(|wait| format!(", with waits up to {} ms", milliseconds(wait))).unwrap_or_default();
         format!("{}: {}{waits}.", self.title, self.outcome())
     }
 }

@@ -24,7 +24,9 @@ pub(super) fn samples(samples: &[Sample]) -> Html {
                 <b>{ sample.title.clone() }</b>
                 <p>
                     <b class={tone}><span aria-hidden="true">{ format!("{sign} ") }</span>{ sample.outcome() }</b>
-                    if let Some(waits) = sample.waits() { <span class="visitors-waits">{ waits }</span> }
+                    if let Some(wait) = sample.longest_wait() {
+                        <span class="visitors-waits"><span>{ "waits up to " }</span>{ format!("{} ms", milliseconds(wait)) }</span>
+                    }
                 </p>
                 { calls::still_chart(&sample.bars, full_ms) }
             </div>

@@ -276,7 +276,7 @@ impl Website<'_> {
                 (fact, retry("Two instances had no spare capacity.", "Try 3 instances", THREE_ACTIVE, None))
             }
             (WebsiteStep::Consistency, ServiceFact::Runs { .. }) => {
-                let text = "Try another change, with every read from the primary.";
+                let text = "What if every read goes to the primary?";
                 let advice = retry(text, "Read from the primary", PRIMARY_COPY, Some(Trigger::Write));
                 (ServiceFact::Guide(GuideFact::StaleRead), advice)
             }
