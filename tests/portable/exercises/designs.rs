@@ -344,7 +344,10 @@ fn a_sentence_about_a_rerun_says_so() {
     let grade = grade(&exercise, &Submission::of(&exercise, exercise.wrong.last())).expect("it can be graded");
     let found: Vec<&str> = grade.criteria.iter().map(|one| one.found.as_str()).collect();
     assert!(found[0].starts_with("In a rerun with read quorum = 1, handoff every = never and"), "{found:?}");
-    assert!(found[1].starts_with("In a rerun with") && found[2].starts_with("In your own run: No read"), "{found:?}");
+    assert!(
+        found[1].starts_with("In a rerun with") && found[2].starts_with("In your own run: The read asked"),
+        "{found:?}"
+    );
 }
 
 #[test]

@@ -44,7 +44,8 @@ fn a_design_that_the_search_breaks_fails_with_the_shortest_run() {
     while grading.step().expect("it can be graded").is_some() {}
     let (_, run) = grading.take_counterexamples().pop().expect("a failing run");
     let found = &grading.finish().criteria[0];
-    assert!(found.found.starts_with("With 1 fault, an acknowledged write to notes.txt is lost."), "{found:?}");
+    assert!(found.found.starts_with("S1 waited for no replica, so only S1 had notes.txt v3"), "{found:?}");
+    assert!(found.found.contains(". With 1 fault, an acknowledged write to notes.txt is lost."), "{found:?}");
     assert_eq!(run.session.ledger().rows[0].verdict, Verdict::LostAcknowledged);
     let commands = &run.session.scenario().plan;
     assert_eq!(commands.len(), 3, "two writes and one fault: {commands:?}");
@@ -87,7 +88,7 @@ fn only_a_file_of_version_2_gets_the_whole_search_and_audit() {
 fn the_search_begins_after_the_students_commands() {
     let attempt = "set = ['protocol.acks = all']\nat = [{ time = '100 ms', kill = ['S2', 'S3'] }]";
     let grade = graded(&with(SEARCH), attempt);
-    assert!(grade.criteria[0].found.starts_with("With 1 further fault"), "{grade:?}");
+    assert!(grade.criteria[0].found.contains(". With 1 further fault"), "{grade:?}");
 }
 
 #[test]
@@ -102,7 +103,7 @@ fn the_search_gives_a_design_the_same_grade_under_every_seed() {
 #[test]
 fn scrubbing_does_not_make_up_for_asynchronous_replication() {
     let design = "set = ['policy.checksums = true', 'policy.scrub_every = 100 ms', 'protocol.acks = none']";
-    assert!(graded(&current("no-rotten-read"), design).criteria[1].found.starts_with("With 1 fault"));
+    assert!(graded(&current("no-rotten-read"), design).criteria[1].found.contains(". With 1 fault"));
     assert!(graded(&first_revision("no-rotten-read"), design).passed);
 }
 
@@ -116,7 +117,10 @@ fn the_search_cannot_break_the_only_passing_design_for_quorums() {
     let solved = of(exercise.solutions.first());
     assert!(solved.passed && solved.criteria[3].found.contains("600 schedules"), "{solved:?}");
     let broken = of(exercise.wrong.iter().find(|trial| trial.misses == [solved.criteria[3].id.as_str()]));
-    assert!(broken.criteria[3].found.starts_with("With"), "the search finds the flaw of a near miss: {broken:?}");
+    assert!(
+        broken.criteria[3].found.contains(", an acknowledged write to catalogue.txt is lost."),
+        "the search finds the flaw of a near miss: {broken:?}"
+    );
 }
 
 #[test]

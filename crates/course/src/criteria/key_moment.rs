@@ -1,7 +1,7 @@
 //! The moment of a run that decides a criterion.
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::world::{Event, EventKind};
+use replicarium_engine::world::EventKind;
 use replicarium_scenario::{Condition, Counted, Expectation};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
 
@@ -85,7 +85,8 @@ fn settled_at(session: &Session, expectation: &Expectation, last: &ExpectationRe
     };
     let sample = |number: u64| expectation.at.as_micros() * number / SAMPLES;
     let Some(number) = (0..SAMPLES).rev().find(|number| differs(sample(*number))) else {
-        return failed_request(session, expectation, last).unwrap_or(expectation.at);
+        let failure = failed_request(session.clone(), expectation, last);
+        return failure.or_else(|| lost_backup(session, expectation, last)).unwrap_or(expectation.at);
     };
     let mut before = sample(number);
     let mut after = sample(number + 1);
@@ -98,24 +99,34 @@ fn settled_at(session: &Session, expectation: &Expectation, last: &ExpectationRe
         }
     }
     let at = Span::from_micros(after);
-    discard(session, expectation, at, last.at).unwrap_or(at)
+    visible_at(session, expectation, at, last.at).unwrap_or(at)
 }
 
-/// A write counts as lost once a newer primary lacks it, but it stays in sight until its server discards it.
-fn discard(mut session: Session, expectation: &Expectation, from: Span, until: Time) -> Option<Span> {
-    let is_loss = match expectation.condition {
-        Condition::Verdict { verdict, .. } => !verdict.is_intact(),
-        Condition::Count { counted, .. } => counted == Counted::LostFiles,
-        _ => false,
+/// When a result comes into sight. A write counts as lost once a newer primary lacks it, but its server discards it
+/// later. A promotion counts once it is decided, but the new primary hears of it later.
+fn visible_at(mut session: Session, expectation: &Expectation, from: Span, until: Time) -> Option<Span> {
+    let is_discard = |kind: &EventKind| matches!(kind, EventKind::Truncated { .. });
+    let is_takeover = |kind: &EventKind| matches!(kind, EventKind::BecamePrimary { .. });
+    let shows: fn(&EventKind) -> bool = match expectation.condition {
+        Condition::Verdict { verdict, .. } if !verdict.is_intact() => is_discard,
+        Condition::Count { counted: Counted::LostFiles, .. } => is_discard,
+        Condition::Count { counted: Counted::Promotions, .. } => is_takeover,
+        _ => return None,
     };
     session.seek(until);
-    if !is_loss {
+    let start = session.start();
+    let event = session.events().iter().find(|event| event.at >= start + from && shows(&event.kind))?;
+    Some(event.at.since(start))
+}
+
+/// When the backup was destroyed, if that left the condition without a restore to measure.
+fn lost_backup(mut session: Session, expectation: &Expectation, last: &ExpectationResult) -> Option<Span> {
+    if !matches!(expectation.condition, Condition::Recovery { .. }) {
         return None;
     }
-    let events = session.events();
-    let start = session.start();
-    let is_discard = |event: &Event| event.at >= start + from && matches!(event.kind, EventKind::Truncated { .. });
-    Some(events.iter().find(is_discard)?.at.since(start))
+    session.seek(last.at);
+    let event = session.events().iter().rfind(|event| matches!(event.kind, EventKind::BackupDestroyed { .. }))?;
+    session.recoveries().is_empty().then(|| event.at.since(session.start()))
 }
 
 /// The last request that failed, if the condition needed requests to succeed.

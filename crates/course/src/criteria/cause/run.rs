@@ -66,7 +66,8 @@ pub(super) fn stopped(event: &Event) -> Option<ServerId> {
 /// A failure as a clause. It names all servers that failed in the same way at that moment.
 pub(super) fn failure(session: &Session, event: &Event) -> Option<String> {
     let is_alike = |other: &&Event| other.at == event.at && discriminant(&other.kind) == discriminant(&event.kind);
-    let servers: Vec<ServerId> = session.events().incidents().iter().filter(is_alike).filter_map(stopped).collect();
+    let mut servers: Vec<ServerId> = session.events().incidents().iter().filter(is_alike).filter_map(stopped).collect();
+    servers.sort_unstable();
     Some(match event.kind {
         EventKind::ServerKilled { .. } => subject(&servers, "was destroyed", "were destroyed"),
         EventKind::ServerCrashed { .. } => subject(&servers, "crashed", "crashed"),

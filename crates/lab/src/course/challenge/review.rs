@@ -10,10 +10,10 @@ use replicarium_session::Session;
 use super::playback::Playback;
 use crate::course::finding::Finding;
 
-/// The most steps that are shown before the deciding moment.
-const STEPS_LIMIT: usize = 11;
-/// How long before its first step a replay begins. A step comes up to a millisecond after its events.
-const LEAD_IN: Span = Span::from_millis(20);
+/// The most steps that are shown between the opening and the deciding moment.
+const STEPS_LIMIT: usize = 10;
+/// How many of them are taken from the start of a longer run, where its fault is.
+const FIRST_STEPS: usize = 4;
 
 pub(super) struct Review {
     pub(super) playback: Playback,
@@ -83,7 +83,7 @@ impl Review {
             let end = deciding().map_or_else(|| session.now().since(session.start()), |(at, _)| at);
             narrated(&session, run.from, end)
         } else {
-            written_steps
+            opening(run.from).into_iter().chain(written_steps).collect()
         };
         Self::new(exercise, session, criterion, false, &Finding::of(found).reason, steps)
     }
@@ -109,14 +109,14 @@ impl Review {
         self.story.go_to(&mut self.playback.run, index, true);
     }
 
-    /// Plays the run from just before its first step to its last.
+    /// Plays the run from its first step to its last.
     pub(super) fn replay(&mut self) {
         let run = &mut self.playback.run;
         self.story.go_to(run, 0, false);
         let first = run.clock();
         self.story.go_to(run, usize::MAX, false);
         let last = run.clock();
-        self.playback.play(Span::from_micros(first.as_micros().saturating_sub(LEAD_IN.as_micros())), last);
+        self.playback.play(first, last);
     }
 
     /// Advances by one frame.
@@ -134,14 +134,24 @@ impl Review {
     }
 }
 
-/// The moments between two times, and then the later time itself.
+/// The step that shows the cluster just before this time, unless the run begins then.
+fn opening(at: Span) -> Option<Step> {
+    let before = Span::from_micros(at.as_micros().checked_sub(1)?);
+    Some(Step::new(before, Some("This is the cluster beforehand.")))
+}
+
+/// The cluster beforehand, the moments between two times, and then the later time itself.
 fn narrated(session: &Session, from: Span, to: Span) -> Vec<Step> {
     let on_clock = |at: Time| at.since(session.start());
     let mut all = moments(session, session.start() + to);
     all.retain(|moment| !moment.is_quiet && (from..to).contains(&on_clock(moment.at)));
-    all.drain(..all.len().saturating_sub(STEPS_LIMIT));
+    if all.len() > STEPS_LIMIT {
+        all.drain(FIRST_STEPS..all.len() - (STEPS_LIMIT - FIRST_STEPS));
+    }
+    let first = all.first().map_or(to, |moment| on_clock(moment.happened_at));
+    let opening = opening(if from == Span::ZERO { first } else { from.min(first) });
     let steps = all.into_iter().map(|moment| Step::new(on_clock(moment.at), moment.sentence.as_deref()));
-    steps.chain([last_step(session, to)]).collect()
+    opening.into_iter().chain(steps).chain([last_step(session, to)]).collect()
 }
 
 /// A request that fails just as the examiner moves on to the next fault is shown with the fault that made it fail.

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::design::settings;
 use crate::browser::dom;
-use crate::course::rounding::rounded;
+use crate::course::finding::Finding;
 use crate::markdown::{markdown, plain};
 use crate::policy::control::label_of;
 use crate::policy::rows::Setting;
@@ -59,7 +59,7 @@ impl Takeaway {
         let rerun =
             before.map_or_else(|| "A rerun without it".to_owned(), |value| format!("A rerun with “{value}” instead"));
         let found = match missed {
-            Some(missed) => format!("{rerun} misses a goal. {}", rounded(&missed.found)),
+            Some(missed) => format!("{rerun} misses a goal. {}", Finding::of(&missed.found).reason),
             None => format!("{rerun} meets every goal too, so this change is not needed."),
         };
         (name, found)

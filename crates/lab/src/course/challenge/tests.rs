@@ -3,7 +3,7 @@
 use replicarium_course::{
     Attempt, BUILT_IN, Deciding, EARLIER_REVISIONS, Exercise, Grade, Grading, Kind, PossibleAnswer, Secret, Submission,
 };
-use replicarium_engine::sim::{NodeId, Span, Time};
+use replicarium_engine::sim::{NodeId, ServerId, Span, Time};
 use replicarium_engine::world::{Event, EventKind, Role, ServerStatus, ServerView};
 use replicarium_scenario::exact_span;
 use replicarium_session::Session;
@@ -222,6 +222,23 @@ fn an_untouched_design_is_shown_the_run_that_fails_it() {
         let review = review.unwrap_or_else(|| panic!("{grade:#?}"));
         assert!(!review.is_met && review.conclusion().is_some_and(|text| !text.is_empty()), "{}", exercise.id);
     }
+}
+
+#[test]
+fn a_replay_begins_before_the_fault_and_ends_where_its_result_shows() {
+    let reviewed = |id: &str| {
+        let exercise = challenge(id);
+        submit(&exercise, &Submission::of(&exercise, exercise.wrong.first())).1.unwrap()
+    };
+    let mut killed = reviewed("stop-all-writes");
+    let first_server = |review: &Review| review.playback.run.view().servers[0].status;
+    assert_eq!(first_server(&killed), ServerStatus::Killed);
+    killed.replay();
+    assert_eq!(first_server(&killed), ServerStatus::Up);
+    let false_alarm = reviewed("a-quick-standby");
+    let is_takeover = |event: Event| matches!(event.kind, EventKind::BecamePrimary { server: ServerId(2), .. });
+    assert!(false_alarm.playback.session().events().iter().any(is_takeover));
+    assert_eq!(first_server(&reviewed("plan-the-recovery")), ServerStatus::Killed);
 }
 
 #[test]
