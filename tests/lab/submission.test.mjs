@@ -101,15 +101,16 @@ test("every browser draws its own variant and gets no solution", () => withLab(D
   assert.doesNotMatch(served, forTeachers);
 }));
 
+async function answerLatency(lab, isRight) {
+  await lab.find("lock-wait");
+  const [, acks] = /on disk on\s+(one|two|all three) of/.exec(await lab.text("exercise"));
+  const right = { one: "first", two: "second", "all three": "third" }[acks];
+  await lab.click(`answer-${isRight ? right : "sum"}`, "lock-wait");
+}
+
 test("questions pass only after a streak and every try is counted", () => withLab(DESKTOP, exercise("how-long-it-waits"), async (lab) => {
-  const answer = async (isRight) => {
-    await lab.find("lock-wait");
-    const [, acks] = /on disk on\s+(one|two|all three) of/.exec(await lab.text("exercise"));
-    const right = { one: "first", two: "second", "all three": "third" }[acks];
-    await lab.click(`answer-${isRight ? right : "sum"}`, "lock-wait");
-  };
   for (const streak of [1, 0, 1, 2, 3, 4]) {
-    await answer(streak > 0);
+    await answerLatency(lab, streak > 0);
     await lab.expectText("streak", `${streak} of 5`);
     await lab.expect("grade", "data-passed", "false");
     if (streak === 2) {
@@ -118,12 +119,27 @@ test("questions pass only after a streak and every try is counted", () => withLa
     }
     await lab.click("variant");
   }
-  await answer(true);
+  await answerLatency(lab, true);
   await lab.expect("grade", "data-passed", "true");
   await lab.click("save-answers");
   const { text, tries } = await savedSubmission(lab, "how-long");
   assert.equal(tries, 7);
   assert.match(replicarium(["grade", "how-long-it-waits", "a.toml"], { "a.toml": text }), /passed/);
+}));
+
+test("in practice a slip takes back one variant, and the full count solves the challenge without points", () => withLab(DESKTOP, exercise("how-long-it-waits"), async (lab) => {
+  const counts = ["1 of 5", "2 of 5", "3 of 5", "2 of 5", "3 of 5", "4 of 5", "solved it as practice"];
+  for (const [index, count] of counts.entries()) {
+    if (index > 0) {
+      await lab.click("variant");
+    }
+    await answerLatency(lab, index !== 3);
+    await lab.expectText("streak", count);
+  }
+  await lab.expect("grade", "data-passed", "false");
+  await lab.find("onward");
+  await lab.click("course-map");
+  await lab.expectText("challenge-how-long-it-waits", "solved as practice");
 }));
 
 test("any file input opens a submission", () => withLab(DESKTOP, IDLE, async (lab) => {

@@ -14,6 +14,8 @@ use crate::course::finding::Finding;
 const STEPS_LIMIT: usize = 10;
 /// How many of them are taken from the start of a longer run, where its fault is.
 const FIRST_STEPS: usize = 4;
+/// How long a replay shows the cluster before anything happens.
+const LEAD_IN: Span = Span::from_millis(50);
 
 pub(super) struct Review {
     pub(super) playback: Playback,
@@ -136,8 +138,8 @@ impl Review {
 
 /// The step that shows the cluster just before this time, unless the run begins then.
 fn opening(at: Span) -> Option<Step> {
-    let before = Span::from_micros(at.as_micros().checked_sub(1)?);
-    Some(Step::new(before, Some("This is the cluster beforehand.")))
+    let before = Span::from_micros(at.as_micros().saturating_sub(LEAD_IN.as_micros()));
+    (before < at).then(|| Step::new(before, Some("This is the cluster beforehand.")))
 }
 
 /// The cluster beforehand, the moments between two times, and then the later time itself.
