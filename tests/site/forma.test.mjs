@@ -279,7 +279,8 @@ test("Forma: an exercise that a logout withholds says so, and opens after a logi
   const { context, page, find } = await open("a");
   await find("course").waitFor();
   server.guardsFiles = true;
-  await find(`lesson-${LESSON}`).click();
+  // The map has already fetched the lessons for their pictures.
+  await find(`challenge-${CHALLENGE}`).click();
   await page.getByText("you seem to be logged out").first().waitFor();
   server.guardsFiles = false;
   await page.getByRole("button", { name: "Try again" }).click();

@@ -132,7 +132,13 @@ fn count(course: &Course, state: &CourseState) -> Html {
             counts.push(format!("{} of {all}", chapter::done(entries, state)));
         }
     }
-    html! { <b data-testid="course-count">{ counts.join(" · ") }</b> }
+    let done = chapter::done(&course.entries, state);
+    html! {
+        <div class="course-count">
+            <b>{ counts.join(" · ") }</b>
+            <progress max={course.entries.len().to_string()} value={done.to_string()} aria-label="Progress"></progress>
+        </div>
+    }
 }
 
 fn about(course: &Course) -> String {
