@@ -1,7 +1,7 @@
 //! How a scenario is shown to a reader. Nothing here changes what happens in its run.
 
-use replicarium_engine::notation::Names;
-use serde::Deserialize;
+use replicarium_engine::notation::{Names, word};
+use serde::{Deserialize, Deserializer};
 
 use crate::{BadValue, StagePart, StoryStep};
 
@@ -25,15 +25,24 @@ pub struct Presentation {
 }
 
 /// A view of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename_all = "lowercase"))]
 #[non_exhaustive]
 pub enum ScenarioView {
     /// Every file on every server.
     Table,
     /// The protocol's mechanism.
     Stage,
+}
+
+impl<'de> Deserialize<'de> for ScenarioView {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        word(deserializer, &["table", "stage"], |text| match text {
+            "table" => Some(Self::Table),
+            "stage" => Some(Self::Stage),
+            _ => None,
+        })
+    }
 }
 
 #[cfg(test)]
