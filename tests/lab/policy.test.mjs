@@ -25,7 +25,7 @@ test("a change is pending until one of two buttons is pressed", () => onEach([DE
   await lab.clickAt("[data-testid=set-protocol-acks] [data-choice='1']");
   await lab.click("policy-again");
   await lab.find("server-S1");
-  assert.match(await lab.text("toast"), /protocol\.acks = 1/);
+  assert.match(await lab.text("toast"), /“Acks required” set to 1/);
 }));
 
 test("every section passes axe, arrows change a value, and Escape asks before discarding it", () => withLab(DESKTOP, IDLE, async (lab) => {
