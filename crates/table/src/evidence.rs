@@ -14,6 +14,8 @@ pub struct Evidence {
     pub samples: Vec<Sample>,
     /// The title of the live chart, which follows the samples. Without samples, that chart is always shown.
     pub live: Option<String>,
+    /// Whether the charts are tests of one design. Otherwise the first of two is from before a change.
+    pub are_tests: bool,
     /// It takes the place of all charts, and of the visitors' window.
     pub stale_read: Option<StaleRead>,
 }

@@ -87,7 +87,7 @@ impl KillTest {
         let Kill { server, sample, trouble } = &self.kills[self.passed];
         let mut samples: Vec<_> = self.kills[..self.passed].iter().map(|kill| kill.sample.clone()).collect();
         if self.is_playing() {
-            let evidence = Evidence { samples, live: Some(sample.title.clone()), stale_read: None };
+            let evidence = Evidence { samples, live: Some(sample.title.clone()), are_tests: true, stale_read: None };
             let advice = Advice::hint("Each server is killed in its own copy of your cluster.");
             return Moment::new(ServiceFact::Guide(GuideFact::Killing(*server)), advice, evidence);
         }
@@ -98,6 +98,6 @@ impl KillTest {
         };
         let advice =
             Advice::with_step("This is a copy of your cluster. What does it lack?", "Try again", Step::EndAttack);
-        Moment::new(ServiceFact::Guide(fact), advice, Evidence { samples, ..Evidence::default() })
+        Moment::new(ServiceFact::Guide(fact), advice, Evidence { samples, are_tests: true, ..Evidence::default() })
     }
 }

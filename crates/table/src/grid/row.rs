@@ -399,6 +399,7 @@ impl FileRow {
 
     /// The words below its name.
     pub fn verdict(&self) -> String {
+        let is_stale = |cell: &Cell| matches!(cell.state, CellState::Copy { flaw: Some(Flaw::Stale), .. });
         if let Some(change) = self.unfinished_change() {
             return change;
         }
@@ -419,6 +420,7 @@ impl FileRow {
             Status::Safe if self.holders.len() < 2 => "safe".to_owned(),
             Status::Safe if self.protocol.splits_files() => format!("{} shards", self.holders.len()),
             Status::Safe => format!("{} copies", self.holders.len()),
+            Status::AtRisk if self.holders.len() == 1 && self.cells.iter().any(is_stale) => "1 fresh copy".to_owned(),
             Status::AtRisk if self.holders.len() == 1 => "only 1 copy".to_owned(),
             Status::AtRisk => "at risk".to_owned(),
             Status::Unavailable => "unavailable".to_owned(),

@@ -6,14 +6,15 @@ use yew::prelude::*;
 
 use super::calls::{self, SLOW_MS};
 use super::contents::preview;
-use crate::evidence::{Sample, StaleRead, Visit};
+use crate::evidence::{Evidence, Sample, StaleRead, Visit};
 use crate::time::milliseconds;
 use crate::visitors::Answer;
 
 /// They share one scale, so that their bars can be compared.
-pub(super) fn samples(samples: &[Sample]) -> Html {
+pub(super) fn samples(Evidence { samples, live, are_tests, .. }: &Evidence) -> Html {
+    let is_comparison = !are_tests && (samples.len() > 1 || live.is_some());
     let full_ms = samples.iter().filter_map(Sample::longest_wait).map(milliseconds).fold(SLOW_MS, f64::max);
-    let draw = |sample: &Sample| {
+    let draw = |(index, sample): (usize, &Sample)| {
         let (tone, sign) = match (sample.count(Answer::Failed), sample.count(Answer::Old)) {
             (0, 0) => ("safe", "✓"),
             (0, _) => ("is-old", "✗"),
@@ -21,7 +22,7 @@ pub(super) fn samples(samples: &[Sample]) -> Html {
         };
         html! {
             <div class="visitors-panel" data-tone={tone} data-testid="sample">
-                <b>{ sample.title.clone() }</b>
+                <b>if is_comparison && index == 0 { <span class="quiet">{ "Before: " }</span> }{ sample.title.clone() }</b>
                 <p>
                     <b class={tone}><span aria-hidden="true">{ format!("{sign} ") }</span>{ sample.outcome() }</b>
                     if let Some(wait) = sample.longest_wait() {
@@ -32,7 +33,7 @@ pub(super) fn samples(samples: &[Sample]) -> Html {
             </div>
         }
     };
-    samples.iter().map(draw).collect()
+    samples.iter().enumerate().map(draw).collect()
 }
 
 pub(super) fn windows(StaleRead { first, later }: &StaleRead, recent: &[Content]) -> Html {

@@ -49,7 +49,7 @@ pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Option<Html> {
                 { results::draw(table) }
             </div>
             <div class="visitors-chart">
-                <>{ evidence::samples(samples) }</>
+                <>{ shown.map(evidence::samples) }</>
                 if is_live {
                     <div class="visitors-panel">
                         if let Some(title) = live_title { <b>{ title }</b> }
@@ -92,7 +92,7 @@ fn summary(summary: Summary, service: &Service, is_trial: bool) -> (&'static str
 }
 
 fn rate(service: &Service) -> Html {
-    html! { <div class="visitors-traffic"><span data-testid="traffic">{ format!("{} per second", service.calls_per_second) }</span></div> }
+    html! { <div class="visitors-traffic"><span data-testid="traffic">{ format!("{} visitors/s", service.calls_per_second) }</span></div> }
 }
 
 fn traffic(service: &Service, request: &Callback<Request>) -> Html {

@@ -140,12 +140,12 @@ pub(super) fn moment(step: WebsiteStep, now: &Situation<'_>, memory: &mut Memory
     } else if let Some(outcome) = of_problem.as_ref().filter(is_current) {
         website.observe(outcome, Evidence::default(), website.after_problem())
     } else if step != WebsiteStep::OneInstance && website.has(cure.design) {
-        Some(website.before(cure, Evidence { samples, live: Some(cure.title(None)), stale_read: None }))
+        Some(website.before(cure, Evidence { samples, live: Some(cure.title(None)), ..Evidence::default() }))
     } else if website.has(problem.design) {
         // The second step begins with the result of the first.
         samples.retain(|_| step == WebsiteStep::Failover);
         let live = if samples.is_empty() { None } else { Some(problem.title(None)) };
-        Some(website.before(problem, Evidence { samples, live, stale_read: None }))
+        Some(website.before(problem, Evidence { samples, live, ..Evidence::default() }))
     } else {
         None
     };

@@ -46,7 +46,7 @@ pub(crate) fn kill_each(real: &Session) -> Vec<Kill> {
     for server in grid.columns.iter().filter(|column| column.is_running()).map(|column| column.id) {
         let mut copy = with_kill(real, server);
         copy.advance(real.now() + OBSERVATION);
-        let sample = Sample::since(real.now(), format!("{server} killed"), service, &copy);
+        let sample = Sample::since(real.now(), format!("Test {}: {server} killed", kills.len() + 1), service, &copy);
         let trouble = copy.world().service_trouble(&service.name).map(|trouble| trouble.verdict);
         kills.push(Kill { server, sample, trouble });
         if trouble.is_some() {
@@ -69,8 +69,11 @@ pub(super) fn moment(has_passed: bool, now: &Situation<'_>, memory: &mut Memory)
     }
     if has_passed && verdict.serves_all() && verdict.row.single_points.is_empty() {
         let kills = memory.kills.get_or_insert_with(|| kill_each(now.session));
-        let evidence =
-            Evidence { samples: kills.iter().map(|kill| kill.sample.clone()).collect(), ..Evidence::default() };
+        let evidence = Evidence {
+            samples: kills.iter().map(|kill| kill.sample.clone()).collect(),
+            are_tests: true,
+            ..Evidence::default()
+        };
         let advice = Advice::with_step(NOT_TRIED, "Finish the guide", Step::Recap);
         return Moment::new(ServiceFact::Guide(GuideFact::SurvivesEachKill), advice, evidence);
     }
