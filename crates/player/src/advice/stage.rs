@@ -150,7 +150,7 @@ impl Adviser<'_> {
     fn variation(&self) -> Option<Suggestion> {
         let scenario = self.run.session().scenario();
         let is_left = scenario.variation.unwrap_or(0) < scenario.tries.len();
-        if is_left { self.press(Button::Variations, "Try a variation under “What if”.") } else { None }
+        if is_left { self.press(Button::Variations, "Choose one of the variations.") } else { None }
     }
 
     /// Suggests restoring a lost file from a backup, unless a restore has followed the visitor's last fault.

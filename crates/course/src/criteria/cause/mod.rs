@@ -12,7 +12,8 @@ mod reads;
 mod requests;
 mod run;
 mod survival;
-#[cfg(all(test, feature = "built-in"))]
+#[cfg(feature = "built-in")]
+#[cfg(test)]
 mod tests;
 
 use replicarium_engine::world::OperationKind;

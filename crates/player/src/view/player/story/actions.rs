@@ -98,12 +98,12 @@ impl Actions<'_> {
         if scenario.tries.is_empty() {
             return Html::default();
         }
-        let first = if scenario.variation.is_some() { "The original scenario" } else { "What if…" };
+        let first = if scenario.variation.is_some() { "The original scenario" } else { "Variations…" };
         let titles = [first].into_iter().chain(scenario.tries.iter().map(|tried| tried.title.as_str()));
         let chosen = scenario.variation.unwrap_or(0);
         let message = |index| Message::Story(StoryMessage::Vary((index > 0).then_some(index)));
         self.screen
-            .select(Choice { id: "variations", label: "What if", options: titles.collect(), chosen, message }, is_next)
+            .select(Choice { id: "variations", label: "Variations", options: titles.collect(), chosen, message }, is_next)
     }
 
     fn settings(&self) -> Html {
