@@ -326,3 +326,15 @@ fn a_planned_kill_leaves_a_trace_only_of_the_files_that_the_server_had() {
     let on_third = |name| grid.row(name).unwrap().cells[2].state.clone();
     assert_eq!([on_third("early.txt"), on_third("late.txt")], [CellState::Gone, CellState::Empty]);
 }
+
+#[test]
+fn a_destroyed_backup_keeps_its_column() {
+    let text = "version = 2\nfiles = [{ name = 'a.txt', text = 'a' }]\nbackups = [{ name = 'vault', server = 'S2' }]";
+    let mut session = Session::new(&Arc::new(Scenario::parse("a.toml", text).unwrap()), 1);
+    let before = Overview::of(&session).table;
+    session.apply(Command::Kill { server: ServerId(2) }).unwrap();
+    let after = Overview::of(&session).table;
+    assert_eq!((before.backup_age, after.backup_age), (Some(0), None));
+    assert!(after.grid.backup_place.is_some());
+    assert_eq!(after.grid.backup_place, before.grid.backup_place);
+}

@@ -81,12 +81,17 @@ pub(super) fn route(from: &Node, to: &Node, nodes: &[Node]) -> Route {
         let depth = (12.0 + start.distance(end) * 0.09).min((nodes[0].rect.y - MESSAGE_REACH).max(4.0));
         return Route::bow(start, end, Point { x: f64::midpoint(start.x, end.x), y: y + outwards * 2.0 * depth });
     }
-    let port = |node: &Node, other: Rect| {
+    let servers: Vec<NodeId> = nodes.iter().map(|node| node.id).filter(|id| matches!(id, NodeId::Server(_))).collect();
+    let port = |node: &Node, other: &Node| {
         let Point { x, y } = node.rect.centre();
-        // The lines arrive at the file side by side.
-        let max = if matches!(node.id, NodeId::Client(_)) { node.rect.width / 2.0 - 10.0 } else { 0.0 };
-        let x = x + ((other.centre().x - x) * 0.5).clamp(-max, max);
-        Point { x, y: if other.y < y { node.rect.y } else { node.rect.bottom() } }
+        let x = match servers.iter().position(|server| *server == other.id) {
+            // Each line arrives at its own slice of the file.
+            Some(index) if matches!(node.id, NodeId::Client(_)) => {
+                node.rect.x + node.rect.width * (number(index) + 0.5) / number(servers.len())
+            }
+            _ => x,
+        };
+        Point { x, y: if other.rect.y < y { node.rect.y } else { node.rect.bottom() } }
     };
-    Route::straight(port(from, b), port(to, a))
+    Route::straight(port(from, to), port(to, from))
 }

@@ -21,7 +21,9 @@ use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{ClientId, Content, FileId, NodeId, ServerId, Span};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
+use replicarium_engine::world::{
+    BackupPlace, BackupView, Command, EventKind, MessageKind, MessageView, OperationKind, View,
+};
 use replicarium_session::Session;
 use replicarium_stage::words::short_name;
 
@@ -47,10 +49,12 @@ pub struct Grid {
     pub services: Vec<Service>,
     pub rows: Vec<Rc<FileRow>>,
     pub write_rules: Option<WriteRules>,
-    /// When the backup that has a column was made, since the start of the run.
+    /// When the backup that has a column was made, since the start of the run. None once it is destroyed.
     pub backup_time: Option<Span>,
     /// Its delay, if that column is a delayed replica.
     pub backup_delay: Option<Span>,
+    /// Where that backup is kept. None without a column for it.
+    pub backup_place: Option<BackupPlace>,
     /// The files that the last backup could not copy.
     pub skipped_by_backup: Vec<FileId>,
     pub failovers: Vec<Failover>,
@@ -98,8 +102,9 @@ impl Grid {
 
     pub fn of(session: &Session, view: &View) -> Self {
         let columns = details::columns(session, view);
+        let has_column = |backup: &BackupView| backup.point.is_some() || was_destroyed(backup, session);
         let backup =
-            session.backups().into_iter().next().filter(|backup| backup.point.is_some() && !is_before_backup(session));
+            session.backups().into_iter().next().filter(|backup| has_column(backup) && !is_before_backup(session));
         let with_backup = |row: FileRow| {
             let kept = backup.iter().flat_map(|backup| &backup.files).find(|(file, ..)| *file == row.file);
             let is_backup_older =
@@ -110,6 +115,7 @@ impl Grid {
             entries(view).iter().filter_map(|row| FileRow::of(row, &columns, session, view)).map(with_backup).collect();
         let skipped_by_backup = backup.as_ref().map(|backup| backup.missing.clone()).unwrap_or_default();
         let backup_delay = backup.as_ref().and_then(|backup| backup.settings.delay);
+        let backup_place = backup.as_ref().map(|backup| backup.settings.place);
         let backup_time = backup.and_then(|backup| backup.point);
         let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
         let mut grid = Self {
@@ -119,6 +125,7 @@ impl Grid {
             write_rules: WriteRules::of(session),
             backup_time,
             backup_delay,
+            backup_place,
             skipped_by_backup,
             failovers: Vec::new(),
             roles,
@@ -197,7 +204,7 @@ impl Grid {
 
     /// The number of columns, including the backup's.
     pub fn width(&self) -> usize {
-        self.columns.len() + usize::from(self.backup_time.is_some())
+        self.columns.len() + usize::from(self.backup_place.is_some())
     }
 
     /// Names every file that is not safe, since its row may be out of sight.
@@ -260,4 +267,10 @@ pub fn carries_data(kind: MessageKind, file: Option<FileId>) -> bool {
 pub fn is_drawn(message: &MessageView) -> bool {
     let has_coordinator = [message.from, message.to].iter().any(|end| matches!(end, NodeId::Coordinator(_)));
     carries_data(message.kind, message.file) && !has_coordinator && message.from != message.to
+}
+
+fn was_destroyed(backup: &BackupView, session: &Session) -> bool {
+    let name = &backup.settings.name;
+    let mut kinds = session.events().incidents().iter().map(|event| &event.kind);
+    kinds.any(|kind| matches!(kind, EventKind::BackupDestroyed { backup } if backup == name))
 }

@@ -9,7 +9,7 @@ use crate::grid::request::{ADD_SERVER, Request};
 
 pub(super) fn columns(table: &Table, controls: Controls<'_>) -> Option<Html> {
     let add = controls.request?.reform(|_| Request::Give(ADD_SERVER));
-    let backup = controls.backup.filter(|_| controls.adds_backup && table.backup_age.is_none());
+    let backup = controls.backup.filter(|_| controls.adds_backup && table.grid.backup_place.is_none());
     Some(html! {
         <div class="table-extension">
             <div>

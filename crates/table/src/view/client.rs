@@ -26,7 +26,7 @@ fn state(table: &Table) -> Option<Html> {
     if grid.cut_lanes.iter().any(|ends| ends.contains(&CLIENT)) {
         Some(html! { <span class="bad">{ "link cut" }</span> })
     } else if grid.failovers.iter().any(|failover| failover.successor().is_none()) {
-        Some(html! { <span class="risk">{ "has to wait" }</span> })
+        Some(html! { <span class="risk">{ "waits" }</span> })
     } else {
         None
     }

@@ -1,5 +1,6 @@
 //! The heads of the columns: the servers with their roles and buttons, and the backup.
 
+use replicarium_engine::world::BackupPlace;
 use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
@@ -32,7 +33,7 @@ pub(super) fn frames(table: &Table) -> Html {
     html! {
         <div class="table-frames">
             <>{ for table.grid.columns.iter().map(frame) }</>
-            if table.backup_age.is_some() { <div class="is-backup" /> }
+            if table.grid.backup_place.is_some() { <div class={backup_class(table)} /> }
         </div>
     }
 }
@@ -116,21 +117,31 @@ fn main_button(table: &Table, column: &Column, controls: Controls<'_>) -> Option
     })
 }
 
+fn backup_class(table: &Table) -> Classes {
+    classes!("is-backup", table.backup_age.is_none().then_some("is-killed"))
+}
+
 fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Option<Html> {
-    let age = table.backup_age?;
+    let place = match table.grid.backup_place? {
+        BackupPlace::Zone(zone) => Some(zone.to_string()),
+        BackupPlace::Server(server) => Some(format!("on {}", table.grid.names.label(server))),
+        _ => None,
+    };
     let delay = table.grid.backup_delay;
-    let state = match delay {
-        _ if table.trials.current.is_some() => "untouched".to_owned(),
-        Some(_) => "delayed".to_owned(),
-        None => format!("{age} s old"),
+    let state = match table.backup_age {
+        None => "gone".to_owned(),
+        Some(_) if table.trials.current.is_some() => "untouched".to_owned(),
+        Some(_) if delay.is_some() => "delayed".to_owned(),
+        Some(age) => format!("{age} s old"),
     };
     let name = if delay.is_some() { "Replica" } else { "Backup" };
     Some(html! {
         <div class="table-place" role="columnheader" aria-label={format!("{name} {state}")}>
-            <div class="table-server is-backup" data-testid="backup-column">
+            <div class={classes!("table-server", backup_class(table))} data-testid="backup-column">
                 { Icon::Archive.draw() }
                 <b>{ name }</b>
                 <small class="table-role">{ state.clone() }</small>
+                if let Some(place) = place { <small class="table-zone">{ place }</small> }
                 if let Some(backup) = backup {
                     <button type="button" tabindex="-1" class="table-kill" data-testid="back-up-again" onclick={backup.reform(|_| BackupRequest::Snapshot)}>{ "Back up" }</button>
                 } else {

@@ -33,7 +33,7 @@ fn number(count: usize) -> f64 {
 pub(super) fn widths(grid: &Grid) -> Vec<f64> {
     let narrow = (number(grid.width()) / 8.0).clamp(0.6, 1.0);
     let servers = grid.columns.iter().map(|column| if column.is_narrow { narrow } else { 1.0 });
-    servers.chain(grid.backup_time.map(|_| 1.0)).collect()
+    servers.chain(grid.backup_place.map(|_| 1.0)).collect()
 }
 
 /// How far across all columns a point is that lies this share across a place's own.

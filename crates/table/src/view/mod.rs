@@ -67,7 +67,7 @@ pub const SERVICE_VIEWS: ServiceViews =
 pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     let grid = &table.grid;
     let has_count = grid.is_adjustable();
-    let has_backup_column = table.backup_age.is_some();
+    let has_backup_column = table.grid.backup_place.is_some();
     let files = grid.services.len() + grid.shown_rows().count();
     let roles = grid.has_roles_in_cells().then_some(grid.roles);
     let meant = table.advice.meant.as_ref();

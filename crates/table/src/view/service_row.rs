@@ -41,7 +41,7 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>) -> Html {
                     { count.draw_in_grid(controls.request) }
                 </div>
                 <>{ for capsules }</>
-                if table.backup_age.is_some() {
+                if table.grid.backup_place.is_some() {
                     <div class="table-place" role="gridcell" tabindex="-1"><span class="unseen">{ "no instance" }</span></div>
                 }
             </div>

@@ -102,8 +102,10 @@ impl Actions<'_> {
         let titles = [first].into_iter().chain(scenario.tries.iter().map(|tried| tried.title.as_str()));
         let chosen = scenario.variation.unwrap_or(0);
         let message = |index| Message::Story(StoryMessage::Vary((index > 0).then_some(index)));
-        self.screen
-            .select(Choice { id: "variations", label: "Variations", options: titles.collect(), chosen, message }, is_next)
+        self.screen.select(
+            Choice { id: "variations", label: "Variations", options: titles.collect(), chosen, message },
+            is_next,
+        )
     }
 
     fn settings(&self) -> Html {
