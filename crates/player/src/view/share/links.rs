@@ -1,9 +1,13 @@
 //! The link to a run, the HTML that embeds it, and its preview.
 
+use gloo::events::EventListener;
+use js_sys::Reflect;
 use replicarium_session::{LinkError, Session};
 use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
 use replicarium_stage::words::{list, short_name};
 use replicarium_table::origin::suits;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{Element, HtmlDialogElement};
 use yew::prelude::*;
 
 use super::props::{Host, Page, Props};
@@ -15,7 +19,7 @@ fn site() -> Site {
     Site::new(&web_sys::window().and_then(|window| window.location().href().ok()).unwrap_or_default())
 }
 
-fn is_local() -> bool {
+pub(super) fn is_local() -> bool {
     let host = web_sys::window().and_then(|window| window.location().hostname().ok()).unwrap_or_default();
     ["localhost", "127.0.0.1", "[::1]"].contains(&host.as_str())
 }
@@ -136,5 +140,23 @@ fn frame(session: &Session, is_table: bool, parameters: &str, title: &'static st
     let theme = web_sys::window().and_then(|window| window.document()?.document_element()?.get_attribute("data-theme"));
     let address = site().frame_address(&story(link, is_table));
     let src = format!("{address}{parameters}&theme={}", theme.as_deref().unwrap_or("auto"));
-    html! { <iframe key={src.clone()} class="demo-frame" {title} data-testid={id} src={src.clone()} /> }
+    html! { <iframe key={src.clone()} class="demo-frame" {title} data-testid={id} src={src.clone()} onload={|loaded| close_on_escape(&loaded)} /> }
+}
+
+/// A dialog doesn't get the keys that are pressed in its frame.
+fn close_on_escape(loaded: &Event) {
+    let Some(frame) = loaded.target_dyn_into::<Element>() else { return };
+    let Some(dialog) = frame.closest("dialog").ok().flatten() else { return };
+    let Some(document) = Reflect::get(&frame, &"contentDocument".into()).ok().filter(JsValue::is_object) else {
+        return;
+    };
+    // The frame's objects have classes of their own, so a checked cast would fail.
+    let on_key = move |event: &Event| {
+        let is_escape = event.unchecked_ref::<KeyboardEvent>().key() == "Escape" && !event.default_prevented();
+        let focused: Element = event.composed_path().get(0).unchecked_into();
+        if is_escape && matches!(focused.closest("dialog, .menu, details[open]"), Ok(None)) {
+            dialog.unchecked_ref::<HtmlDialogElement>().close();
+        }
+    };
+    EventListener::new(document.unchecked_ref(), "keydown", on_key).forget();
 }

@@ -26,5 +26,12 @@ pub fn draw(props: Props) -> Html {
 
 /// The content of the Share dialog for two runs side by side.
 pub fn comparison(address: String) -> Html {
-    html! { <div class="sharing"><Field id="link" label="A link to this comparison" text={address} /></div> }
+    html! {
+        <div class="sharing">
+            <Field id="link" label="A link to this comparison" text={address} />
+            if links::is_local() {
+                <p class="share-note">{ "This site runs on your computer, so this address works only here." }</p>
+            }
+        </div>
+    }
 }
