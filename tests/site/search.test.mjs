@@ -141,9 +141,11 @@ test("the lab opens a find as a branch, applies its fix, and compares before and
   await page.getByTestId("details-toggle").waitFor();
   await page.getByTestId("search").click();
   await page.getByTestId("search-watch").click(SLOW);
-  await page.getByText("Found by a search: a loss of an acknowledged write").locator("visible=true").first().waitFor();
+  await page.getByText("Asynchronous replication: a loss of an acknowledged write").locator("visible=true").first().waitFor();
   await page.getByTestId("search-panel").waitFor({ state: "detached" });
   const steps = page.getByTestId("lab-steps");
+  await says(steps, /Step 1 of/);
+  assert.equal(await page.getByTestId("suggestion").textContent(), "");
   while ((await steps.getByTestId("step-next").getAttribute("aria-disabled")) === "false") {
     await steps.getByTestId("step-next").click({ force: true });
   }
@@ -154,9 +156,25 @@ test("the lab opens a find as a branch, applies its fix, and compares before and
   await page.getByTestId("search").click();
   await page.getByTestId("search-fix").click(SLOW);
   await page.getByTestId("search-compare").click(SLOW);
-  await says(page.getByTestId("compare-summary"), /^A loses 1 acknowledged file, and B loses none/);
+  await says(page.getByTestId("compare-summary"), /^A loses 1 acknowledged write, and B loses none/);
   await says(page.getByTestId("run-name"), /^Acks required: none vs\. 1$/);
   assert.equal(await page.getByTestId("situation-a").getAttribute("data-mood"), "bad");
+  await page.getByTestId("change-b").click();
+  await page.getByTestId("pick-setting").selectOption("protocol.name");
+  await page.getByTestId("pick-value").selectOption("raft");
+  await page.getByTestId("pick-setting-go").click();
+  await says(page.getByTestId("run-name"), /^Primary–replica, acks required: none vs\. Raft/);
+  await page.getByTestId("share").click();
+  await says(page.getByRole("dialog"), /this address works only here/);
+  const reader = await visit(await page.getByTestId("share-link").inputValue());
+  await reader.getByTestId("compare-summary").waitFor();
+  await reader.getByTestId("compare-close").click();
+  await says(reader.getByTestId("run-name"), /^Asynchronous replication: a loss/);
+  await reader.reload();
+  await says(reader.getByTestId("run-name"), /^Asynchronous replication: a loss/);
+  await close(reader);
+
+  await page.getByTestId("close").click();
   await page.getByTestId("compare-close").click();
   await says(page.getByTestId("run-name"), /^Asynchronous replication \(modified\)/);
   await close(page);

@@ -146,7 +146,7 @@ fn name(scenario: &Scenario) -> String {
     match Scenario::by_slug(scenario.slug()) {
         _ if scenario.is_built_in() || replicarium_table::is_free_play(scenario) => title.to_owned(),
         Some(known) if known.source == scenario.source => format!("{title} (modified)"),
-        None if crate::design::is_new_cluster(scenario) => title.to_owned(),
+        None if crate::design::is_new_cluster(scenario) || crate::design::is_find(scenario) => title.to_owned(),
         Some(_) | None => format!("{title} ({})", scenario.file_name()),
     }
 }

@@ -14,6 +14,7 @@ use yew::prelude::*;
 use self::why::Question;
 use crate::act::{Act, AnalysisAct, BranchAct, Dialog, HistorySource, PlaybackAct};
 use crate::browser::slice;
+use crate::design;
 use crate::effect::{Effect, Effects, Toast};
 use crate::labels::Shared;
 
@@ -47,12 +48,14 @@ impl Analyses {
                 out.send(Act::Open(Dialog::Search(resumed.unwrap_or_else(|| Searched::new(session, place)))));
             }
             AnalysisAct::Watch(scenario) => {
+                let scenario = design::named_after(session.scenario(), scenario);
                 if let Some(Dialog::Search(search)) = dialog {
                     self.watched = Some(WatchedFind { scenario: Arc::clone(&scenario), search: search.clone() });
                 }
                 out.open(scenario.title(), Opening::new(&scenario, scenario.seed), |opened, out| {
                     out.push(Effect::HideDialog);
                     out.start(opened.session);
+                    out.push(Effect::ShowFirstStep);
                     let toast = Toast::info("This is the run that the search found.".to_owned());
                     out.offer(toast, "Back to the result", || Act::Analysis(AnalysisAct::TryToBreak));
                 });

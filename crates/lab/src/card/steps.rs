@@ -28,6 +28,11 @@ pub(crate) fn first_moment(session: &Session) -> Option<Time> {
     timed(session, session.steps())?.first().map(|(at, _)| *at)
 }
 
+/// Whether the run has steps with times, and the user has not acted in it.
+pub(crate) fn are_followed(session: &Session) -> bool {
+    session.given() == 0 && first_moment(session).is_some()
+}
+
 /// None for a built-in story, which is among the examples.
 fn preview_button(scenario: &Scenario, act: &Callback<Act>) -> Option<Html> {
     let onclick = act.reform(|_| Act::Share(Page::Preview));
@@ -61,7 +66,7 @@ pub(crate) fn draw(session: &Session, act: &Callback<Act>) -> Option<Html> {
     };
     Some(html! {
         <div key="steps" class="steps-bar" data-testid="lab-steps" role="group" aria-label="Steps">
-            <p role="status">{ if text.is_empty() { "The first step is still ahead.".to_owned() } else { text.join(" ") } }</p>
+            <p role="status"><b>{ if text.is_empty() { "The first step is still ahead.".to_owned() } else { text.join(" ") } }</b></p>
             { button("step-back", "Back", before) }
             <span>{ format!("Step {} of {}", moments(&steps[..passed]), moments(&steps)) }</span>
             { button("step-next", "Next", steps.get(passed).map(|(at, _)| *at)) }

@@ -6,14 +6,17 @@ use replicarium_engine::sim::{Span, ZoneId};
 use replicarium_engine::world::Command;
 use replicarium_session::{Session, command_label};
 
-use crate::design::Software;
+use crate::design::{Design, Software};
 use crate::labels;
+use crate::policy::relevance;
 use crate::policy::rows::{self, Setting};
 
 /// The most differences in the name of a design.
 const NAMED_LIMIT: usize = 2;
 /// The most files whose copies are compared.
 const FILES_LIMIT: usize = 100;
+/// The tables with the settings of a protocol or a database.
+const RULES: [&str; 3] = ["protocol.", "policy.", "system."];
 
 pub(super) struct Difference {
     /// What differs, in lower case.
@@ -36,6 +39,7 @@ pub(super) fn differences(runs: [&Session; 2]) -> Vec<Difference> {
     // Different protocols always have different settings.
     if software[0] != software[1] {
         let names = if zones[0] == zones[1] { software.map(Software::title) } else { names };
+        let names = [0, 1].map(|side| with_own_settings(&names[side], runs[side], software[side]));
         return vec![Difference { subject: "protocol".to_owned(), names }];
     }
     let mut all = Vec::new();
@@ -55,6 +59,28 @@ pub(super) fn differences(runs: [&Session; 2]) -> Vec<Difference> {
     }
     all.extend(copies);
     all
+}
+
+/// A name, followed by the first of the run's rules that differ from those of a new cluster.
+fn with_own_settings(name: &str, run: &Session, software: Software) -> String {
+    let range = software.servers();
+    let servers = run.scenario().settings.servers.len().clamp(*range.start(), *range.end());
+    let Ok(new) = (Design { software, servers, zones: 1 }).scenario("") else { return name.to_owned() };
+    let defaults: Vec<Setting> =
+        rows::sections(&new.settings, &new).into_iter().flat_map(|section| section.settings).collect();
+    let is_own = |setting: &Setting| {
+        RULES.iter().any(|table| setting.key.starts_with(table))
+            && relevance::applies(&setting.key, run.settings())
+            && defaults.iter().any(|default| default.key == setting.key && default.now != setting.now)
+    };
+    let describe = |setting: Setting| format!("{}: {}", labels::uncapitalised(&setting.label), setting.shown());
+    let mut parts: Vec<String> = settings(run).into_iter().filter(is_own).map(describe).collect();
+    if parts.len() > NAMED_LIMIT {
+        let more = parts.drain(NAMED_LIMIT..).count();
+        parts.push(format!("and {more} more"));
+    }
+    parts.insert(0, name.to_owned());
+    parts.join(", ")
 }
 
 fn settings(run: &Session) -> Vec<Setting> {

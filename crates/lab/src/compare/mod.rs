@@ -6,6 +6,7 @@ pub(crate) mod choose;
 pub(crate) mod clock;
 mod designs;
 pub(crate) mod list;
+mod losses;
 pub(crate) mod mode;
 mod moment;
 mod redesign;

@@ -15,8 +15,8 @@ use crate::act::{Act, BranchAct, Dialog, ImportAct, PlaybackAct, RestartAct, Rou
 use crate::browser::saved_runs::STORE;
 use crate::browser::{dom, history, slice};
 use crate::effect::{Effect, Effects};
-use crate::route;
 use crate::time::speed::SPEEDS;
+use crate::{design, route};
 
 #[derive(Default)]
 pub(crate) struct ComparisonMode {
@@ -26,6 +26,8 @@ pub(crate) struct ComparisonMode {
     /// The fragment of the page's address before the comparison, and the one that stands for the comparison.
     previous_fragment: String,
     own_fragment: Option<String>,
+    /// Whether it came from a link, and the visitor has no work to return to.
+    leads_to_run_a: bool,
 }
 
 impl ComparisonMode {
@@ -45,6 +47,7 @@ impl ComparisonMode {
         self.open(None, branches, out);
         self.state = self.state.take().map(|state| state.with_address(address));
         self.previous_fragment.clear();
+        self.leads_to_run_a = branches.is_untouched() && !design::is_own(branches.session());
         self.own_fragment = Some(fragment.to_owned());
         true
     }
@@ -69,7 +72,7 @@ impl ComparisonMode {
                 None => out.info("The comparison can be shared once it is ready."),
             },
             // Escape, outside of a dialog.
-            Act::Select(None) => self.close(out),
+            Act::Select(None) => self.leave(out),
             Act::CloseDialog if !has_dialog => {
                 if let Some(side) = state.choosing.take() {
                     focus_side_button(side, out);
@@ -117,6 +120,7 @@ impl ComparisonMode {
                 Move::BeforeAndAfter(runs) => {
                     out.push(Effect::HideDialog);
                     self.open(None, branches, out);
+                    let runs = runs.map(|run| design::named_after(branches.session().scenario(), run));
                     self.state = self.state.take().map(|state| state.with_fix(runs));
                     return;
                 }
@@ -125,7 +129,7 @@ impl ComparisonMode {
             return self.open(other, branches, out);
         };
         match act {
-            Move::Open | Move::With(_) | Move::BeforeAndAfter(_) | Move::Close => self.close(out),
+            Move::Open | Move::With(_) | Move::BeforeAndAfter(_) | Move::Close => self.leave(out),
             Move::Swap => {
                 resume_slices(state, out);
                 state.swap();
@@ -182,9 +186,24 @@ impl ComparisonMode {
         out.dismiss_toast();
         self.previous_focus = dom::focused_selector();
         self.previous_fragment = dom::fragment();
+        self.leads_to_run_a = false;
         self.state = Some(ComparisonState::new(branches.session(), branches.current(), other, branches.list()));
         out.later(Act::Compare(Move::Slice));
         out.focus("[data-testid='compare-close']");
+    }
+
+    /// Closes the comparison when the user has asked for no other run.
+    fn leave(&mut self, out: &mut Effects) {
+        if self.leads_to_run_a
+            && let Some(run) = self.state.as_ref().and_then(|state| state.run(Side::A))
+        {
+            out.send(Act::SavedRuns(SavedRunsAct::Begin(Box::new(run.clone()))));
+            out.pause();
+            // A reload then opens that run too.
+            let fragment = format!("#{}", run.to_link());
+            out.dom(move || history::replace_fragment(&fragment));
+        }
+        self.close(out);
     }
 
     fn close(&mut self, out: &mut Effects) {

@@ -6,10 +6,12 @@ use replicarium_player::subject::needs_stage;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Comparison, Side, Situation};
 use replicarium_stage::scene::Detail;
+use replicarium_table::result::ClientResult;
 use replicarium_table::view::overview::move_messages;
 use replicarium_table::{Overview, UndoState};
 use yew::NodeRef;
 
+use super::losses;
 use crate::design;
 use crate::stage::handle::Handle;
 use crate::stage::snapshot::Snapshot;
@@ -20,12 +22,12 @@ const SERVERS_LIMIT: usize = 6;
 pub(crate) struct RunView {
     pub(super) scene: Snapshot,
     pub(super) stage: Handle,
-    /// The table takes the place of the stage, if it suits both runs.
-    pub(super) table: Option<Overview>,
+    /// The table takes the place of the stage, unless it has no room or both runs need the stage.
+    pub(crate) table: Option<Overview>,
     pub(super) table_root: NodeRef,
     /// The visible clock's 0.
     pub(super) start: Time,
-    pub(super) situation: Situation,
+    pub(crate) situation: Situation,
 }
 
 impl RunView {
@@ -40,14 +42,15 @@ impl RunView {
             table: None,
             table_root: NodeRef::default(),
             start: session.start(),
-            situation: comparison.situation(side),
+            situation: losses::situation(comparison, side),
         }
     }
 
     /// Both runs must be at their end, where they have the most servers and files.
     pub(super) fn choose_table(&mut self, comparison: &Comparison, side: Side) {
-        let suits_both = Side::BOTH.into_iter().all(|side| suits_table(comparison.world(side).session()));
-        self.table = suits_both.then(|| self.overview(comparison.world(side).session()));
+        let runs = Side::BOTH.map(|side| comparison.world(side).session());
+        let is_table = runs.into_iter().all(fits_table) && !runs.into_iter().all(has_stage_story);
+        self.table = is_table.then(|| self.overview(comparison.world(side).session()));
     }
 
     pub(super) fn refresh(&mut self, session: &Session) {
@@ -58,7 +61,9 @@ impl RunView {
     }
 
     fn overview(&self, session: &Session) -> Overview {
-        Overview::with(session, &self.scene.verdicts, &UndoState::default())
+        let mut overview = Overview::with(session, &self.scene.verdicts, &UndoState::default());
+        overview.table.results = self.scene.scene.clients.iter().filter_map(ClientResult::of).collect();
+        overview
     }
 
     /// Draws the messages in flight.
@@ -71,8 +76,11 @@ impl RunView {
     }
 }
 
-fn suits_table(session: &Session) -> bool {
+fn fits_table(session: &Session) -> bool {
     let view = session.view();
-    let has_story = design::story(session.scenario()).is_some();
-    view.servers.len() <= SERVERS_LIMIT && replicarium_table::has_room(&view) && !(has_story && needs_stage(session))
+    view.servers.len() <= SERVERS_LIMIT && replicarium_table::has_room(&view)
+}
+
+fn has_stage_story(session: &Session) -> bool {
+    design::story(session.scenario()).is_some() && needs_stage(session)
 }

@@ -12,7 +12,7 @@ use super::bar::Summary;
 use super::clock::Lanes;
 use super::redesign::SavedChoice;
 use super::run_view::RunView;
-use super::{Pick, designs, moment, redesign};
+use super::{Pick, designs, losses, moment, redesign};
 use crate::browser::dom;
 use crate::browser::saved_runs::Entry;
 use crate::labels::{self, Shared};
@@ -141,8 +141,8 @@ impl ComparisonState {
     }
 
     #[cfg(test)]
-    pub(crate) fn situation(&self, side: Side) -> replicarium_session::analysis::Situation {
-        self.arena.as_ref().expect("both runs are open").comparison.situation(side)
+    pub(crate) fn shown(&self, side: Side) -> &RunView {
+        &self.arena.as_ref().expect("both runs are open").shown[side as usize]
     }
 
     #[cfg(test)]
@@ -160,9 +160,14 @@ impl ComparisonState {
         &self.here
     }
 
+    /// None until it is open.
+    pub(super) fn run(&self, side: Side) -> Option<&Session> {
+        self.opened[side as usize].as_ref().map(|run| &run.session)
+    }
+
     /// The run whose writes and faults a new design on this side meets.
     pub(crate) fn opposite(&self, side: Side) -> &Session {
-        self.opened[side.other() as usize].as_ref().map_or(&self.here, |run| &run.session)
+        self.run(side.other()).unwrap_or(&self.here)
     }
 
     pub(crate) fn skipped(&self, side: Side) -> usize {
@@ -265,7 +270,7 @@ impl ComparisonState {
             }
             FinishStep::Table => {
                 arena.rows_at_end = Shared::new(comparison.outcome_at_end());
-                arena.summary = comparison.summary();
+                arena.summary = losses::summary(comparison, &arena.rows_at_end);
                 let runs = Side::BOTH.map(|side| comparison.world(side).session());
                 let differences = designs::differences(runs);
                 arena.names = designs::names(&differences);
@@ -461,7 +466,7 @@ impl ComparisonState {
         for (shown, side) in arena.shown.iter_mut().zip(Side::BOTH) {
             shown.refresh(arena.comparison.world(side).session());
             if is_due {
-                shown.situation = arena.comparison.situation(side);
+                shown.situation = losses::situation(&arena.comparison, side);
             }
         }
         if is_due {

@@ -4,10 +4,12 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_session::analysis::{Judgement, Measure, OutcomeRow, Side};
 use yew::prelude::*;
 
-use super::Move;
-use super::letter;
+use super::{Move, letter, losses};
 use crate::act::Act;
 use crate::labels::Shared;
+
+/// The key of a row whose totals depend on which servers the ledger still lists.
+const FRESH_COPIES: &str = "freshCopies";
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -31,8 +33,8 @@ pub(crate) fn Outcomes(props: &Props) -> Html {
     };
     let caption = if *at_end { "Outcome of both runs at the end" } else { "Outcome of both runs so far" };
     let (different, same) = arrange(rows);
-    let is_bytes = |row: &&OutcomeRow| matches!(row.a, Measure::Bytes(_));
-    let (bytes, different): (Vec<_>, Vec<_>) = different.into_iter().partition(is_bytes);
+    let is_detail = |row: &&OutcomeRow| row.key == FRESH_COPIES || matches!(row.a, Measure::Bytes(_));
+    let (details, different): (Vec<_>, Vec<_>) = different.into_iter().partition(is_detail);
     let table = |caption: &'static str, rows: Vec<&OutcomeRow>| {
         html! {
             <table>
@@ -58,8 +60,8 @@ pub(crate) fn Outcomes(props: &Props) -> Html {
             </div>
             if !different.is_empty() { { table(caption, different) } }
             <details data-testid="outcomes-more">
-                <summary>{ "Details: bytes, and what is the same" }</summary>
-                { table("Further outcomes", [bytes, same].concat()) }
+                <summary>{ "Details: copies, bytes, and what is the same" }</summary>
+                { table("Further outcomes", [details, same].concat()) }
             </details>
         </aside>
     }
@@ -83,11 +85,19 @@ fn delta(row: &OutcomeRow) -> Option<String> {
     (row.differs() && !has_unequal_totals && row.a.delta(row.b).is_some()).then(|| row.delta_shown())
 }
 
+fn label(row: &OutcomeRow) -> String {
+    match row.key {
+        losses::KEY => "Files with a lost write".to_owned(),
+        FRESH_COPIES => format!("{}, out of those in the ledger", row.label),
+        _ => row.label.clone(),
+    }
+}
+
 fn row(row: &OutcomeRow) -> Html {
     let word = word(row.judgement);
     html! {
         <tr key={row.key} data-testid={format!("outcome-{}", row.key)} data-judgement={word}>
-            <th scope="row">{ &row.label }</th>
+            <th scope="row">{ label(row) }</th>
             <td>{ row.a.shown() }</td>
             <td>{ row.b.shown() }</td>
             <td class={classes!("delta", word)}>

@@ -66,7 +66,7 @@ impl Lab {
                 <div key="header" class={classes!("top", self.runs.is_attempt().then_some("in-exercise"))}>
                     <Header key="header" scenario={session.scenario().clone()} seed={session.seed()} theme={theme::shown()} in_course={self.course.is_open()} act={act.clone()} />
                     { self.course.view_steps(act) }
-                    if !self.course.is_open() && !self.story.is_outdated() { { steps::draw(session, act) } }
+                    if self.shows_steps() { { steps::draw(session, act) } }
                     { for self.engine_notice.view(act) }
                 </div>
                 <main key="main" class={classes!(locks.classes(), self.policy.is_editor_open().then_some("with-drawer"))}>

@@ -4,6 +4,7 @@ use super::Lab;
 use crate::act::spacetime::View;
 use crate::act::{Act, PlaybackAct};
 use crate::browser::slice;
+use crate::card::steps;
 use crate::effect::{Effect, Effects};
 use crate::monitor::Redraw;
 use crate::playback::FrameOutcome;
@@ -65,10 +66,15 @@ impl Lab {
         }
     }
 
+    pub(super) fn shows_steps(&self) -> bool {
+        !self.course.is_open() && !self.story.is_outdated()
+    }
+
     pub(super) fn sync_table(&mut self) -> bool {
         let snapshot = self.monitor.snapshot();
         if self.current_view() == View::Table {
             self.cluster.set_undoes_kill(self.runs.undoes_kill());
+            self.cluster.set_follows_steps(self.shows_steps() && steps::are_followed(self.runs.session()));
             return self.cluster.sync_table(
                 self.runs.session(),
                 snapshot,

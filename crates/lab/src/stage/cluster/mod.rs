@@ -11,6 +11,7 @@ use replicarium_player::view::picture_of_table;
 use replicarium_session::Session;
 use replicarium_stage::export::{Drawing, Surroundings};
 use replicarium_stage::layout::Adjustments;
+use replicarium_table::advice::Advice;
 use replicarium_table::view::overview::{Offered, move_messages};
 use replicarium_table::{FILES_LIMIT, Overview, SERVERS_LIMIT, UndoState};
 use yew::NodeRef;
@@ -39,6 +40,8 @@ pub(crate) struct ClusterView {
     table_source: Option<Shared<world::View>>,
     table_root: NodeRef,
     undo: UndoState,
+    /// Whether a story's steps lead the user, so that advice would compete with them.
+    follows_steps: bool,
 }
 
 impl ClusterView {
@@ -60,6 +63,15 @@ impl ClusterView {
 
     pub(crate) fn set_undoes_kill(&mut self, undoes_kill: bool) {
         self.undo.undoes_kill = undoes_kill;
+    }
+
+    pub(crate) fn set_follows_steps(&mut self, follows_steps: bool) {
+        self.follows_steps = follows_steps;
+    }
+
+    #[cfg(test)]
+    pub(crate) fn advice(&self) -> &str {
+        &self.table.as_ref().expect("the table is shown").table.advice.text
     }
 
     pub(crate) fn forget_rescue(&mut self) {
@@ -155,11 +167,14 @@ impl ClusterView {
         let is_same_view = self.table_source.replace(snapshot.live.clone()).as_ref() == Some(&snapshot.live);
         let own = self.table.as_deref().and_then(Overview::verdicts).filter(|_| is_same_view);
         let earlier = own.unwrap_or(&snapshot.verdicts);
-        let overview = if is_exercise {
+        let mut overview = if is_exercise {
             Overview::of_exercise(session, earlier)
         } else {
             Overview::with(session, earlier, &self.undo)
         };
+        if self.follows_steps {
+            overview.table.advice = Advice::default();
+        }
         let has_changed = self.table.as_deref() != Some(&overview);
         // An equal table may have other bars, queues and dots.
         if has_changed || overview.table.monitor.is_some() {

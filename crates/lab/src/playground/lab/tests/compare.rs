@@ -74,7 +74,7 @@ fn it_opens_at_the_loss_and_names_the_designs_and_the_failover() {
     for lab in [&shared(&lab), &lab] {
         assert_eq!(comparison(lab).labels(), ["Acks required: none", "Acks required: 1"]);
         assert_eq!(lab.title(), "Acks required: none vs. 1 · Lab");
-        assert_eq!(comparison(lab).situation(Side::A).mood, Mood::Bad);
+        assert_eq!(comparison(lab).shown(Side::A).situation.mood, Mood::Bad);
         assert!(summary(lab).contains("waited for a failover"), "{}", summary(lab));
     }
 }
@@ -83,8 +83,50 @@ fn it_opens_at_the_loss_and_names_the_designs_and_the_failover() {
 fn another_protocol_meets_the_writes_and_faults_of_a_shared_run() {
     let mut lab = shared(&with_a_fix());
     lab.send(Act::Compare(Move::Pick(Side::B, Pick::Setting("protocol.name = raft".to_owned()))));
-    assert_eq!(comparison(&lab).labels()[1], "Raft");
+    assert_eq!(comparison(&lab).labels(), ["Primary–replica, acks required: none", "Raft"]);
+    assert!(Side::BOTH.into_iter().all(|side| comparison(&lab).shown(side).table.is_some()));
     assert_same_actions(&lab);
+}
+
+#[test]
+fn a_file_that_survives_has_only_lost_a_write_and_its_client_shows_that() {
+    let mut lab = with_a_fix();
+    lab.send(Act::Compare(Move::To(replicarium_engine::sim::Span::from_millis(60_000))));
+    assert!(summary(&lab).starts_with("A loses 1 acknowledged write, and B loses none. "), "{}", summary(&lab));
+    let a = comparison(&lab).shown(Side::A);
+    assert_eq!(a.situation.verdict, "orders.txt: write lost");
+    assert_eq!(a.table.as_ref().unwrap().table.results[0].outcome.status, "write ok, but lost");
+}
+
+#[test]
+fn closing_a_shared_comparison_opens_run_a_unless_the_visitor_has_work() {
+    let author = with_a_fix();
+    let mut visitor = shared(&author);
+    visitor.send(Act::Compare(Move::Close));
+    assert_eq!(visitor.runs.session().commands(), comparison(&author).opposite(Side::B).commands());
+    assert_eq!(visitor.runs.session().scenario().title, design::TITLE);
+
+    let mut busy = new_cluster("raft", 5);
+    busy.visit(&comparison(&author).address().unwrap().fragment());
+    busy.send(Act::Compare(Move::Close));
+    assert_eq!(busy.runs.session().view().servers.len(), 5);
+}
+
+#[test]
+fn a_watched_find_has_the_name_of_its_cluster_and_opens_at_its_first_step_without_advice() {
+    let text = "version = 2\ntitle = \"Found by a search: a loss\"\ncluster.servers = 3\n\
+                step = [{ text = 'Look', time = '2 s' }]";
+    let find = Arc::new(Scenario::parse("my-cluster-failure.toml", text).unwrap());
+    let mut lab = new_cluster("primary-replica", 3);
+    for _ in 0..2 {
+        lab.send(Act::Analysis(AnalysisAct::Watch(Arc::clone(&find))));
+        assert_eq!(lab.title(), "My cluster: a loss · Lab");
+        assert_eq!(lab.clock().as_micros(), 2_000_000);
+        assert!(!lab.playback.is_playing());
+        assert_eq!(lab.cluster.advice(), "");
+    }
+    lab.kill(2);
+    assert_ne!(lab.cluster.advice(), "");
 }
 
 #[track_caller]
