@@ -135,8 +135,15 @@ test("in practice a slip takes back one variant, and the full count solves the c
     }
     await answerLatency(lab, index !== 3);
     await lab.expectText("streak", count);
+    if (index === 3) {
+      await lab.expectText("streak", "Your streak for points starts again");
+    }
   }
   await lab.expect("grade", "data-passed", "false");
+  await lab.click("save-answers");
+  await lab.expectText("submission-warning", "earns 0 points. For the points, get 2 more variants right in a row");
+  await lab.download("submission");
+  await lab.expectText("toast", "Saved how-long-it-waits");
   await lab.find("onward");
   await lab.click("course-map");
   await lab.expectText("challenge-how-long-it-waits", "solved as practice");

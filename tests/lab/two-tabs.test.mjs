@@ -51,7 +51,7 @@ test("a revised exercise says so, and its earlier mark is handed in", () => with
   await lab.click("lesson-failover");
   await lab.expectText("revised", "Your full marks stand");
   await lab.click("course-map");
-  await lab.expectText("lesson-failover", "finished, all correct");
+  await lab.expectText("lesson-failover", "finished, full marks");
   assert.equal(graded("failover", (await lab.download("hand-in-all")).text).grade.score, 1);
 }));
 

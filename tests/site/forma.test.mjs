@@ -236,7 +236,7 @@ test("Forma: an import leaves a first answer that the platform holds", async () 
   await find("course-map").click();
   await find("progress-import").setInputFiles({ ...file, buffer: Buffer.from(file.buffer.toString().replace(/^# platform.*\n/m, "")) });
   await page.getByText("The answers that you gave here to “Waiting for all, some or none” still count.").first().waitFor();
-  assert.equal(await page.getByText("all correct").count(), 0);
+  assert.equal(await page.getByText("finished, full marks").count(), 0);
   assert.equal(score("b"), 0);
   await context.close();
 });

@@ -241,7 +241,7 @@ const PIECES = {
     },
     async reopen(page) {
       await page.goto(`${HOME}#/course`);
-      await shows(page, "lesson-waiting-for-some", /finished, all correct/);
+      await shows(page, "lesson-waiting-for-some", /finished, full marks/);
       await shows(page, "challenge-keep-the-website-up", /solved/);
       await shows(page, "challenge-lose-an-ok", /1 attempt/);
     },

@@ -123,7 +123,7 @@ test("SCORM 1.2: a whole course with long attempts still fits, and what is solve
 
   state.suspendData = text;
   const again = await enter();
-  await within(page(again))("lesson-one-copy").getByText("finished, all correct").waitFor();
+  await within(page(again))("lesson-one-copy").getByText("finished, full marks").waitFor();
   assert.equal(await page(again).locator("progress").first().getAttribute("value"), String(solved.length));
   await until(async () => Number(await again.evaluate(() => read("cmi.core.score.raw"))) === Math.round((10_000 * solved.length) / ids.length) / 100, "the score is set");
   await again.context().close();

@@ -23,7 +23,15 @@ use crate::text::{has_extension, quoted_path};
 /// Where `replicarium serve` serves the site.
 const LOCAL_SITE: &str = "http://127.0.0.1:8080/";
 
+/// An error about a missing argument shows it too.
+const USAGE: &str = "replicarium grade [OPTIONS] <EXERCISE> <SUBMISSIONS>...
+
+Name the exercise or the course first, also for a file from \"Save all answers\":
+  replicarium grade lose-an-ok ANSWERS.toml   one exercise
+  replicarium grade exercises ANSWERS.toml    the built-in course, from the root of Replicarium's repository";
+
 #[derive(Args)]
+#[command(override_usage = USAGE)]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct Arguments {
     /// A course's folder, an exercise file, or a built-in exercise such as lose-an-ok.

@@ -5,7 +5,8 @@ use std::ops::ControlFlow;
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ClientId, Content, ServerId, Span, ZoneId};
 use replicarium_engine::text::listed;
-use replicarium_engine::world::{Command, FileRequest, OutcomeView, ServerStatus};
+use replicarium_engine::world::ledger::ServiceVerdict;
+use replicarium_engine::world::{Command, Duty, FileRequest, OutcomeView, ServerStatus};
 use replicarium_scenario::embedding::Problem;
 use replicarium_session::Session;
 use replicarium_session::analysis::{AuditCase, Fault, Harm, HarmDone};
@@ -125,8 +126,9 @@ impl ToleranceCheck {
                 Some(AfterWrite::WithLag(_)) => " while the other servers lag",
                 Some(AfterWrite::DuringOutage) => " after a write during an outage",
             };
-            let sentence =
-                format!("With {} {state}{when}, {}.", failure.name, cause::first_sentence(&harm_clause(&done)));
+            let sentence = earlier_overload(before, &done).unwrap_or_else(|| {
+                format!("With {} {state}{when}, {}.", failure.name, cause::first_sentence(&harm_clause(&done)))
+            });
             return Some(CriterionResult::Missed(
                 cause::followed_by(cause::of_harm(&session, &done), &sentence),
                 Some(Box::new(Counterexample { session, from: tolerance.at })),
@@ -169,6 +171,21 @@ fn service_name(name: &str) -> String {
     } else {
         format!("the {name} service")
     }
+}
+
+/// The cause of an overload that the failure is not to blame for.
+fn earlier_overload(before: &Session, done: &HarmDone) -> Option<String> {
+    let (Harm::OverloadsService, [name]) = (done.harm, done.files.as_slice()) else { return None };
+    let trouble =
+        before.world().service_trouble(name).filter(|trouble| trouble.verdict == ServiceVerdict::Overloaded)?;
+    let service = before.view().services.into_iter().find(|service| service.name == *name)?;
+    let has_standby = service.instances.iter().any(|instance| instance.duty == Duty::StandsBy);
+    Some(format!(
+        "Even before any failure, {} is overloaded because {}{}.",
+        service_name(name),
+        cause::first_sentence(&trouble.cause),
+        if has_standby { " (a standby serves no calls)" } else { "" }
+    ))
 }
 
 fn harm_clause(done: &HarmDone) -> String {

@@ -123,6 +123,18 @@ pub(crate) fn scroll_to_top(selector: &str) {
     }
 }
 
+/// Scrolls the end of an element into view, if it is below the window or a pane that contains it.
+pub(crate) fn show_end(element: &Element) {
+    let bottom = |element: &Element| element.get_bounding_client_rect().bottom();
+    let end = bottom(element);
+    let mut ancestors = std::iter::successors(element.parent_element(), |parent| parent.parent_element());
+    let root = document().and_then(|document| document.document_element());
+    let is_below_window = root.is_some_and(|root| end > f64::from(root.client_height()));
+    if is_below_window || ancestors.any(|ancestor| end > bottom(&ancestor) + 1.0) {
+        element.scroll_into_view_with_bool(false);
+    }
+}
+
 /// Scrolls the end of an element into view after the next render.
 pub(crate) fn show_later(element: yew::NodeRef) {
     let show = move || {

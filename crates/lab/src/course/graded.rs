@@ -77,7 +77,7 @@ pub(crate) fn draw(
             }
             if opened.submitted.is_none() {
             <div key="ways" class="button-row">
-                { hand_in::one_exercise(name, act) }
+                { hand_in::one_exercise(opened, name, act) }
                 if opened.open_streak().is_none() && can_vary {
                     <button key="variant" data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>
                 }
@@ -152,10 +152,14 @@ fn streak_progress(opened: &Opened, act: &Callback<Act>) -> Html {
             format!("{length} of {needed} variants right in a row.")
         };
         let advice = match is_miss {
-            true if counting.forgives_slips => "A wrong answer takes back one variant.".to_owned(),
+            true if counting.forgives_slips => {
+                "A wrong answer takes back one variant in practice. Your streak for points starts again.".to_owned()
+            }
             true => "A wrong answer starts the count again.".to_owned(),
             false if count >= needed => format!("Points to hand in take {needed} in a row, and you have {length}."),
-            false if count > length => "Reach the full count to solve it as practice.".to_owned(),
+            false if count > length => {
+                format!("That count is for practice. Points take {needed} in a row, and you have {length}.")
+            }
             false => "The points count once all are right.".to_owned(),
         };
         html! { <p key="streak" data-testid="streak"><b>{ progress }</b>{ " " }{ advice }</p> }
@@ -186,7 +190,7 @@ fn streak_progress(opened: &Opened, act: &Callback<Act>) -> Html {
 
 impl Opened {
     /// The length of the student's streak and the length needed, until the challenge is solved.
-    fn open_streak(&self) -> Option<(u32, u32)> {
+    pub(super) fn open_streak(&self) -> Option<(u32, u32)> {
         if self.submitted.is_some() || self.counting.is_solved_without_streak {
             return None;
         }

@@ -1,13 +1,15 @@
 //! The controls that save one exercise's submission, or one file for the whole course.
 
-use replicarium_course::progress::{Learner, Progress};
+use replicarium_course::progress::{Learner, Progress, Score};
 use replicarium_course::{Course, Entry};
-use web_sys::HtmlInputElement;
+use replicarium_engine::text::counted;
+use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::act::course::{Delivery, ExerciseAct};
 use crate::browser::dom;
+use crate::course::opened::Opened;
 use crate::course::{CourseAct, assignment, source};
 
 /// With more unanswered exercises than this, only their number is shown.
@@ -23,11 +25,14 @@ fn has_teacher() -> bool {
 }
 
 /// The field for the student's name, and the buttons that save the open exercise. Without a teacher they are folded.
-pub(crate) fn one_exercise(name: Option<&str>, act: &Callback<Act>) -> Html {
+pub(crate) fn one_exercise(opened: &Opened, name: Option<&str>, act: &Callback<Act>) -> Html {
     let hand_in =
         |delivery| act.reform(move |_: MouseEvent| Act::Course(CourseAct::Exercise(ExerciseAct::HandIn(delivery))));
     let controls = html! {
         <key="hand-in">
+            if let Some(warning) = streak_warning(opened) {
+                <p key="warning" class="streak-warning" data-testid="submission-warning">{ warning }</p>
+            }
             <NameField key="name" name={name.map(str::to_owned)} act={act.clone()} />
             <button key="download" data-testid="submission" onclick={hand_in(Delivery::Download)}>{ "Save the submission" }</button>
             <button key="text" data-testid="submission-text" onclick={hand_in(Delivery::Text)}>{ "Copy as text" }</button>
@@ -36,12 +41,25 @@ pub(crate) fn one_exercise(name: Option<&str>, act: &Callback<Act>) -> Html {
     if has_teacher() {
         return controls;
     }
+    let ontoggle = |event: Event| {
+        let details = event.target_unchecked_into::<Element>();
+        if details.has_attribute("open") {
+            dom::show_end(&details);
+        }
+    };
     html! {
-        <details key="hand-in" class="save-answers">
+        <details key="hand-in" class="save-answers" {ontoggle}>
             <summary data-testid="save-answers">{ "Save or hand in" }</summary>
             <div class="button-row">{ controls }</div>
         </details>
     }
+}
+
+/// Says that the submission earns nothing while its streak is incomplete.
+fn streak_warning(opened: &Opened) -> Option<String> {
+    let (length, needed) = opened.open_streak().filter(|_| opened.standing.score().is_some_and(Score::is_zero))?;
+    let missing = counted((needed - length).into(), "more variant");
+    Some(format!("This submission earns 0 points. For the points, get {missing} right in a row."))
 }
 
 /// The controls in the map's footer. They promise only what the file holds.

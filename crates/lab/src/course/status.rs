@@ -19,7 +19,7 @@ impl Status {
         let finished = if is_lesson { "finished" } else { "solved" };
         match standing.score() {
             Some(score) if score.is_full() => {
-                let word = if is_lesson { "finished, all correct" } else { finished };
+                let word = if is_lesson { "finished, full marks" } else { finished };
                 Self { mark: "✓", class: "done", word: word.to_owned() }
             }
             Some(score) if is_lesson => partly(format!("finished, {score}")),

@@ -7,6 +7,7 @@ use replicarium_engine::world::{EventKind, OperationKind, ServerStatus, ServerVi
 use replicarium_session::Session;
 use replicarium_stage::scene::loss;
 use replicarium_table::caption::{Caption, StoryClaim, Tone};
+use replicarium_table::grid::unreplicated::UnreplicatedWrite;
 
 use super::words::{list, short_name};
 use super::{takeover_time, write_names};
@@ -40,6 +41,12 @@ fn claim_each(caption: &mut Caption, rows: &[&LedgerRow], claim: &dyn Fn(FileId)
 pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
     let (live, stranded): (Vec<&LedgerRow>, Vec<&LedgerRow>) =
         intact(view).partition(|row| !live_copies(row, view).is_empty());
+    let unreplicated = |row: &LedgerRow| UnreplicatedWrite::find(row.file, &live_copies(row, view), session, view);
+    let (behind, live): (Vec<&LedgerRow>, Vec<&LedgerRow>) =
+        live.into_iter().partition(|row| unreplicated(row).is_some());
+    for (row, write) in behind.into_iter().filter_map(|row| Some((row, unreplicated(row)?))) {
+        without_write(caption, session, view, row, write);
+    }
     if let Some(first) = live.first() {
         let servers = live_copies(first, view);
         let (files, verb) = subject(&live, "survives", "survive");
@@ -53,6 +60,20 @@ pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
     }
     without_running_copies(caption, session, &stranded);
     losses(caption, session, view, true);
+}
+
+/// Describes a file whose running copies lack a write that is about to be acknowledged.
+fn without_write(caption: &mut Caption, session: &Session, view: &View, row: &LedgerRow, write: UnreplicatedWrite) {
+    let place = caption.claim(StoryClaim::RunningCopies { file: row.file, servers: live_copies(row, view) });
+    caption.claim(StoryClaim::Pending(write.operation));
+    let text = write_names::quoted(write.operation, session).unwrap_or_else(|| "the latest write".to_owned());
+    caption.say(&format!("{} is on {place}, ", short_name(&row.name)));
+    if write.is_in_transit {
+        caption.then(&format!("but {text} is still in flight."));
+    } else {
+        caption.parts.push((Tone::Bad, format!("but without {text}")));
+        caption.then(", whose ack is on its way.");
+    }
 }
 
 /// Describes the files that only data in transit can still save, and returns the others.

@@ -10,6 +10,7 @@ mod roles;
 pub mod row;
 pub mod server_action;
 pub mod service;
+pub mod unreplicated;
 pub mod write_rules;
 
 use std::collections::BTreeSet;

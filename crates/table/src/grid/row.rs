@@ -12,6 +12,7 @@ use replicarium_stage::words::{list, short_name};
 
 use super::column::{Column, ServerState};
 use super::recent::last_killed;
+use super::unreplicated::UnreplicatedWrite;
 use crate::origin::{given, has_visitors_backup};
 
 /// The text of a file that the page writes for the visitor.
@@ -229,11 +230,18 @@ impl FileRow {
                 _ => Status::Safe,
             };
         }
-        let is_intact = row.is_failing_over || matches!(row.status, Status::Safe | Status::AtRisk);
-        let is_hit = |cell: &Cell| cell.state == CellState::Gone && last_killed(session, view) == Some(cell.server);
-        row.has_survived =
-            is_intact && !row.holders.is_empty() && !row.protocol.splits_files() && row.cells.iter().any(is_hit);
+        row.has_survived = row.survives_last_kill(session, view);
         Some(row)
+    }
+
+    fn survives_last_kill(&self, session: &Session, view: &View) -> bool {
+        let is_intact = self.is_failing_over || matches!(self.status, Status::Safe | Status::AtRisk);
+        let is_hit = |cell: &Cell| cell.state == CellState::Gone && last_killed(session, view) == Some(cell.server);
+        is_intact
+            && !self.holders.is_empty()
+            && !self.protocol.splits_files()
+            && self.cells.iter().any(is_hit)
+            && UnreplicatedWrite::find(self.file, &self.holders, session, view).is_none_or(|write| write.is_in_transit)
     }
 
     fn flaw(&self, column: &Column, copy: &CopyView) -> Option<Flaw> {

@@ -63,7 +63,7 @@ impl Panel<'_> {
         if opened.submitted.is_some() || !has_mark || standing.answers().next().is_none() {
             return Html::default();
         }
-        hand_in::one_exercise(name.as_deref(), act)
+        hand_in::one_exercise(opened, name.as_deref(), act)
     }
 
     fn own_button(&self, label: &str, test: &str, class: &'static str, message: Message) -> Html {

@@ -427,3 +427,18 @@ fn captions(exercise: &Exercise) -> Vec<String> {
     }
     seen
 }
+
+#[test]
+fn a_kill_before_the_ack_arrives_names_the_write_that_the_replicas_lack() {
+    let exercise = challenge("lose-an-ok");
+    let after = |script: &[&str]| played(&exercise, script).run.caption().text();
+    assert_eq!(
+        after(solution("lose-an-ok")),
+        "S1 is gone. notes.txt is on S2 and S3, but without “Meet at 9”, whose ack is on its way."
+    );
+    assert_eq!(
+        after(&["Write", "next: confirms", "Kill > S1"]),
+        "S1 is gone. notes.txt is on S2 and S3, but “Meet at 8” is still in flight."
+    );
+    assert_eq!(after(&["Write", "settle", "Kill > S1"]), "S1 is gone. notes.txt survives on S2 and S3.");
+}

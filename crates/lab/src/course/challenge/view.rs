@@ -76,6 +76,8 @@ impl Challenge {
             let at = shown_span(Span::from_millis(run.clock().as_micros() / 1_000));
             let next = if run.clock() < self.end(opened) {
                 next_step::sentence("Next moment")
+            } else if run.clock() < opened.exercise.scenario.until {
+                opened.pause_reason().to_owned()
             } else {
                 "The run has ended.".to_owned()
             };

@@ -55,7 +55,7 @@ impl Panel<'_> {
                         aria-describedby={(!matches!(opened.step, Step::Predict | Step::Why)).then_some(LEAD)} data-testid="step-body">{ body }</div>
                 </>
                 if opened.submitted.is_none() && matches!(opened.step, Step::Why | Step::Challenge) {
-                    <div class="button-row lesson-hand-in">{ hand_in::one_exercise(self.props.name.as_deref(), &self.props.act) }</div>
+                    <div class="button-row lesson-hand-in">{ hand_in::one_exercise(opened, self.props.name.as_deref(), &self.props.act) }</div>
                 }
                 // Any earlier, they would give the prediction away.
                 if matches!(opened.step, Step::Why | Step::Challenge) && let Some(related) = self.props.related {

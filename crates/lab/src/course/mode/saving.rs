@@ -132,14 +132,21 @@ impl CourseState {
         }) else {
             // Only `grade` has the earlier revision from which such an answer's variant follows.
             let text = file_text(&self.progress.handed_in(&self.learner(), Some(&exercise.id)));
-            return deliver(delivery, &with_student(&exercise.id, self.name().as_deref()), &text);
+            let name = with_student(&exercise.id, self.name().as_deref());
+            if deliver(delivery, &name, &text) {
+                out.info(format!("Saved {name}."));
+            }
+            return;
         };
-        deliver(delivery, &file_name(&submission), &text);
+        let name = file_name(&submission);
+        let is_downloaded = deliver(delivery, &name, &text);
         let shown = opened.last_submission.as_deref().cloned().unwrap_or_else(|| opened.answered());
         if (Submission { name: shown.name.clone(), engine: shown.engine.clone(), ..submission }) != shown
             && let Some(score) = opened.standing.score()
         {
             out.info(format!("The submission holds your earlier try that counts, with {score}."));
+        } else if is_downloaded {
+            out.info(format!("Saved {name}."));
         }
     }
 }
@@ -151,12 +158,14 @@ fn file_text(progress: &Progress) -> String {
     }
 }
 
-fn deliver(delivery: Delivery, name: &str, text: &str) {
+/// Returns whether the text was downloaded, rather than shown to copy.
+fn deliver(delivery: Delivery, name: &str, text: &str) -> bool {
     let is_downloaded =
         delivery == Delivery::Download && files::download(name, &Content::new(text.as_bytes())).is_some();
     if !is_downloaded {
         show_to_copy(name, text);
     }
+    is_downloaded
 }
 
 /// The name of a submission's file. It includes the student's name, so that a class can share one folder.
