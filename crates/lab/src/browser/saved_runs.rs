@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
-pub(crate) use replicarium_player::view::run_store::{Entry, new_id};
+pub(crate) use replicarium_player::view::run_store::Entry;
 use replicarium_player::view::run_store::{Error, RUNS_LIMIT, RunStore};
 use replicarium_session::StoredBranches;
 
@@ -67,4 +67,9 @@ pub(crate) async fn keep_unreadable(id: &str, bytes: &[u8]) -> Result<(), Error>
     }
     // The bytes came from the tab's own copy, and the database's version under this ID may still be readable.
     STORE.put(&Entry::unreadable(format!("{id}-unreadable"), js_sys::Date::now()), Some(bytes)).await
+}
+
+/// The ID of a new run. Native tests have no clock.
+pub(crate) fn new_id() -> String {
+    if cfg!(target_arch = "wasm32") { replicarium_player::view::run_store::new_id() } else { "native".to_owned() }
 }

@@ -125,7 +125,8 @@ fn a_watched_find_has_the_name_of_its_cluster_and_opens_at_its_first_step_withou
         assert!(!lab.playback.is_playing());
         assert_eq!(lab.cluster.advice(), "");
     }
-    lab.kill(2);
+    lab.send(Act::Apply(replicarium_table::grid::request::ADD_SERVER));
+    lab.play_for(1_000);
     assert_ne!(lab.cluster.advice(), "");
 }
 
