@@ -1,6 +1,6 @@
 // What a visitor does in the lab and in the course, in several steps.
 
-import { projectFile } from "./engine.mjs";
+import { readFileSync } from "node:fs";
 
 export async function kill(lab, server) {
   await lab.click(`server-${server}`, "action-kill");
@@ -75,7 +75,7 @@ export async function chooseFile(lab, name, text, inputId = "scenario-file") {
 
 /** A client writes all the time in this scenario. */
 export async function openBusyCluster(lab) {
-  await chooseFile(lab, "at-work.toml", projectFile("scenarios/at-work.toml"));
+  await chooseFile(lab, "at-work.toml", readFileSync(new URL("../../scenarios/at-work.toml", import.meta.url), "utf8"));
   await lab.find("copy-S1-diary.txt");
 }
 
