@@ -17,9 +17,9 @@ function watchLayout() {
       const { x, y } = control.getBoundingClientRect();
       const first = places.get(control);
       if (first?.cells !== cells) {
-        places.set(control, { x, y, cells });
+        places.set(control, { x, y, cells, height: innerHeight });
       } else if (Math.hypot(x - first.x, y - first.y) > 1) {
-        faults.add(`${control.dataset.testid} moved by ${Math.round(x - first.x)}, ${Math.round(y - first.y)}`);
+        faults.add(`${control.dataset.testid} moved by ${Math.round(x - first.x)}, ${Math.round(y - first.y)} (window height ${first.height}, then ${innerHeight})`);
       }
     }
     const trials = root.querySelector(".table-trials")?.getBoundingClientRect();

@@ -27,7 +27,8 @@ function startRecording(view) {
 
 /** Runs in the page. Returns the centre of an element, if a click there would reach it. */
 function clickablePoint(selector) {
-  const { root } = globalThis.front;
+  // The site's header is outside the front page's shadow tree.
+  const root = globalThis.front.root.querySelector(selector) ? globalThis.front.root : document;
   const element = root.querySelector(selector);
   if (!element) {
     return null;
