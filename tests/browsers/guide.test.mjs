@@ -11,15 +11,21 @@ function watchLayout() {
   const { root } = globalThis.front;
   const faults = (globalThis.front.layoutFaults = new Set());
   const places = new WeakMap();
+  // On a slow machine, Yew draws a new row over several frames. Each of these follows from the number of rows and columns alone.
+  const size = () => {
+    const { style } = root.querySelector(".table");
+    const counts = [".table-place", ".table-warnings.unseen"].map((selector) => root.querySelectorAll(selector).length);
+    return [...counts, style.getPropertyValue("--files"), style.getPropertyValue("--servers")].join();
+  };
   const check = () => {
-    const cells = root.querySelectorAll(".table-place").length;
+    const cells = size();
     for (const control of root.querySelectorAll(".table button[data-testid], .table-add")) {
       const { x, y } = control.getBoundingClientRect();
       const first = places.get(control);
       if (first?.cells !== cells) {
-        places.set(control, { x, y, cells, height: innerHeight });
+        places.set(control, { x, y, cells });
       } else if (Math.hypot(x - first.x, y - first.y) > 1) {
-        faults.add(`${control.dataset.testid} moved by ${Math.round(x - first.x)}, ${Math.round(y - first.y)} (window height ${first.height}, then ${innerHeight})`);
+        faults.add(`${control.dataset.testid} moved by ${Math.round(x - first.x)}, ${Math.round(y - first.y)}`);
       }
     }
     const trials = root.querySelector(".table-trials")?.getBoundingClientRect();
