@@ -72,6 +72,8 @@ async fn mount() {
     // The default scenario has a workload. These tests need an idle cluster.
     open_example("three-copies").await;
     expect("h1", |title| title == "Three copies, and one").await;
+    // On a busy machine, Yew lets the browser in between the heading and the panes.
+    expect("[data-testid='ledger-row-draft.txt']", |row| row.contains("Its only copy is on S1.")).await;
     // This build is too slow to wait for events at the default speed.
     choose("[data-testid='speed']", "5").await;
 }
