@@ -2,6 +2,7 @@
 
 import { hasSavedRun, showPlaceholder } from "./placeholder/placeholder.js";
 import { keepFocus } from "./site/focus.js";
+import { showCourseHeading, showHeading } from "./site/heading.js";
 import { unlessLeaving } from "./site/leaving.js";
 import { showPanicDialog } from "./site/panic-dialog.js";
 import { allowTranslation } from "./site/translation.js";
@@ -139,12 +140,15 @@ updateOnRequest();
 addEventListener("replicarium-work-stored", requestPersistence);
 if (isLab) {
   front.remove();
+  showCourseHeading();
   // The lab's own views place the focus themselves.
   keepFocus(document, ".on-lesson, .on-map");
   allowTranslation(/** @type {HTMLElement} */ (document.querySelector("#app")));
   handleForms(document.body);
 } else {
-  front.append(/** @type {HTMLElement} */ (statusLine.parentElement));
+  const card = /** @type {HTMLElement} */ (statusLine.parentElement);
+  showHeading(card);
+  front.append(card);
   document.querySelector("#app")?.remove();
 }
 listenForFiles();

@@ -31,6 +31,7 @@ const STYLES = `
     font: 15px/1.45 system-ui, sans-serif; white-space: pre-wrap; overflow-wrap: anywhere; border: 1px solid #8886; border-radius: 12px;
   }
   .status[role="alert"] { border: 2px dashed #d1453b }
+  .status progress { width: 100%; margin-top: 12px }
   .status button { justify-self: start; margin-top: 12px; padding: 8px 16px; font: inherit }`;
 
 /** @type {Promise<Program> | undefined} */
@@ -295,6 +296,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     const start = this.#start;
     this.#startedText = this.#text();
     this.#say("Loading the simulator…", "status");
+    this.#shadow.querySelector("[role=status]")?.append(Object.assign(document.createElement("progress"), { ariaLabel: "Loading" }));
     const needsSite = !this.hasAttribute("site") && /\bopen\b/.test(this.getAttribute("buttons") ?? "open");
     const findingSite = needsSite ? (ownSite ??= findOwnSite(import.meta.url)) : undefined;
     const program = await (loading ??= download()).catch((error) => {

@@ -9,7 +9,7 @@ import { dist, folder, serve, until, visit, within } from "./browser.mjs";
 import { assertAccessible } from "./simple.mjs";
 
 const files = folder(dist);
-const WASM = readdirSync(dist).find((name) => name.endsWith(".wasm"));
+const WASM = readdirSync(dist).find((name) => name.endsWith("_bg.wasm"));
 const BINDINGS = WASM.replace("_bg.wasm", ".js");
 const wasm = files(WASM);
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
@@ -72,6 +72,18 @@ for (const [name, open] of [
     await page.context().close();
   });
 }
+
+test("each page has its heading and a progress bar before its program arrives", async () => {
+  const programs = readdirSync(dist, { recursive: true }).filter((name) => name.endsWith("_bg.wasm"));
+  const site = await serve({ ...Object.fromEntries(programs.map((name) => [`/${name}`, (_request, _response) => {}])), "/": files });
+  for (const [address, heading] of [["#/website", /^Keep a website up/], ["#/example/chain", /^Examples$/], ["?lab#/course", /^The course$/], ["?lab", /^The lab$/]]) {
+    const page = await visit("about:blank");
+    await page.goto(`${site.origin}/${address}`, { waitUntil: "commit" });
+    await page.getByRole("heading", { level: 1, name: heading }).waitFor();
+    await bar(page).waitFor();
+    await page.context().close();
+  }
+});
 
 test("a download that breaks off is reported, and can be tried again", async () => {
   const site = await gatedSite(wasm, part);
