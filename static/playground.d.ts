@@ -1,5 +1,6 @@
 // The exports of `crates/lab/src/workshop.rs`. The build makes the module itself.
 export default function init(options: { module_or_path: Response }): Promise<unknown>;
+export function loadChecks(): Promise<boolean>;
 export function workshopSource(link: string): string | undefined;
 export function workshopRepeat(link: string, source: string): string;
 export class WorkshopExercise {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { Session, grade } from "replicarium";
 import "replicarium/interpreter";
@@ -92,6 +92,10 @@ async function inPage(id, source, text = exercise(id)) {
   const bindings = join(site, readdirSync(site).find((name) => /^playground-.*\.js$/.test(name)));
   const page = await import(pathToFileURL(bindings));
   await page.default({ module_or_path: readFileSync(bindings.replace(/\.js$/, "_bg.wasm")) });
+  // The optimized lab fetches its checks, and Node can't fetch a file.
+  const fetch = mock.method(globalThis, "fetch", async (address) => new Response(readFileSync(address)));
+  assert.ok(await page.loadChecks());
+  fetch.mock.restore();
   const graded = new page.WorkshopExercise(`${id}.toml`, text);
   graded.startGrading(source);
   while (graded.stepGrading() !== undefined);

@@ -1,6 +1,6 @@
 // Runs and grades the code off the page's thread. It answers each request on the port that comes with it.
 
-import init, { WorkshopExercise, workshopRepeat, workshopSource } from "../playground.js";
+import init, { WorkshopExercise, loadChecks, workshopRepeat, workshopSource } from "../playground.js";
 import { createInterpreter } from "./interpreter.js";
 
 /**
@@ -51,7 +51,10 @@ export const requests = {
   /** @type {(id: string, source: string, name: string) => Promise<string | undefined>} */
   submission: async (id, source, name) => (await exercise(id)).submission(source, name || undefined),
   /** @type {(id: string, source: string, isAssessment: boolean) => Promise<void>} */
-  startGrading: async (id, source, isAssessment) => (await exercise(id)).startGrading(source, isAssessment),
+  async startGrading(id, source, isAssessment) {
+    await loadChecks();
+    (await exercise(id)).startGrading(source, isAssessment);
+  },
 
   /**
    * @param {string} id
@@ -72,6 +75,8 @@ export const requests = {
 };
 
 ready.then(() => postMessage(true), () => postMessage(false));
+// The checks arrive while the student writes.
+ready.then(loadChecks, () => {});
 addEventListener("message", async ({ data: [name, ...values], ports: [port] }) => {
   try {
     port.postMessage({ result: await Reflect.get(requests, name)(...values) });

@@ -1,4 +1,4 @@
-// The parts of the simple view's program, which the optimized site downloads when they are first needed.
+// The parts of the simple view's program and of the lab, which the optimized site downloads when they are first needed.
 
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
@@ -11,6 +11,8 @@ import { assertAccessible, navigate } from "./simple.mjs";
 const files = folder(dist);
 const isSplit = readdirSync(join(dist, "figure")).some((name) => name.startsWith("split_"));
 const options = { skip: !isSplit && "the quick site is not split: run `cargo xtask test smoke`" };
+const isLabSplit = readdirSync(dist).some((name) => name.startsWith("split_"));
+const labOptions = { skip: !isLabSplit && "only the optimized lab is split: run `cargo xtask test --full`" };
 
 /** Serves the site and a page with a figure. Requests for parts wait, until `answerWith` says how they end. */
 async function gatedSite() {
@@ -25,7 +27,7 @@ async function gatedSite() {
   const figure = '<!doctype html><script type="module" src="figure/figure.js"></script><replicarium-figure scenario="chain"></replicarium-figure>';
   const own = figure.replace(' scenario="chain">', '><script type="application/toml">version = 2</script>');
   const raft = own.replace("version = 2", 'version = 2\nprotocol.name = "raft"');
-  const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/blog": () => figure, "/own": () => own, "/raft": () => raft, "/": files });
+  const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/split_": part, "/chunk_": part, "/blog": () => figure, "/own": () => own, "/raft": () => raft, "/": files });
   const answerWith = (code) => {
     status = code;
     held.splice(0).forEach((waiting) => answer(waiting));
@@ -58,20 +60,23 @@ test("the main part has only the front page's own story", options, () => {
 test("the front page plays without any part, and a click waits visibly for its own part and can try again", options, async () => {
   const site = await gatedSite();
   const page = await visit(site.origin);
+  await page.locator("#front").getByTestId("server-S1").waitFor();
+  assert.deepEqual(site.named(), []);
   await page.getByTestId("button-S1").click();
   await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
-  assert.deepEqual(site.named(), []);
+  await until(() => site.named().includes("guide"), "the guide's later steps are prefetched");
 
   await navigate(page, "examples");
   await page.getByTestId("loading").getByRole("progressbar").waitFor();
   await assertAccessible(page);
   await failAndRetry(site, page);
   await page.getByTestId("example-three-copies").waitFor();
-  assert.deepEqual([...new Set(site.named())], ["stories"]);
+  await until(() => site.named().includes("stage"), "the stage is prefetched");
+  assert.deepEqual([...new Set(site.named())], ["guide", "stories", "stage"]);
   await navigate(page, "open-database");
   await page.getByLabel("synchronous_commit").waitFor();
   await page.getByTestId("server-S1").waitFor();
-  assert.deepEqual([...new Set(site.named())], ["stories", "databases", "stage"]);
+  assert.deepEqual([...new Set(site.named())], ["guide", "stories", "stage", "databases"]);
   await page.context().close();
 });
 
@@ -82,11 +87,25 @@ test("Share needs only its own part to export the run", options, async () => {
   await page.getByTestId("share").click();
   await failAndRetry(site, page);
   await page.getByTestId("share-file").waitFor();
-  assert.deepEqual([...new Set(site.named())], ["sharing"]);
+  assert.deepEqual([...new Set(site.named())], ["guide", "sharing"]);
   await page.goto(await page.getByTestId("share-link").inputValue());
   await page.getByRole("dialog").waitFor({ state: "detached" });
   await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
   await page.context().close();
+});
+
+test("the website needs only the guide, and neither it nor a figure makes more than 20 requests", options, async () => {
+  for (const [address, parts] of [["/#/website", ["guide"]], ["/blog", ["stage", "stories"]]]) {
+    const site = await gatedSite();
+    site.answerWith(200);
+    const page = await visit(site.origin + address);
+    await page.getByTestId("server-S1").waitFor();
+    assert.deepEqual(site.named().sort(), parts);
+    const requests = await page.evaluate(() => performance.getEntriesByType("resource").length + 1);
+    assert.ok(requests <= 20, `${address} makes ${requests} requests`);
+    assert.deepEqual(page.complaints, []);
+    await page.context().close();
+  }
 });
 
 test("a figure with a scenario of its own gets the reader, but not the built-in stories", options, async () => {
@@ -116,4 +135,39 @@ test("a figure whose story can't be downloaded says so, and can try again before
   failLate();
   await page.getByTestId("server-S1").waitFor();
   await page.context().close();
+});
+
+test("the map and a lesson play without any part, and the answers are judged once the grader arrives", labOptions, async () => {
+  const site = await gatedSite();
+  const page = await visit(`${site.origin}/?lab#/course`);
+  await page.getByTestId("course-go-on").click();
+  await page.getByTestId("answer-restart").click();
+  await page.locator(".lesson-stage [data-testid=button-S1].next").click();
+  await until(async () => {
+    await page.evaluate(() => document.querySelector(".lesson-go")?.click());
+    return page.getByTestId("answer-always").isVisible();
+  }, "the lesson asks its last question");
+  await page.getByTestId("answer-always").click();
+  await page.getByTestId("lock-crash").click();
+
+  await page.getByTestId("loading").getByRole("progressbar").waitFor();
+  await failAndRetry(site, page);
+  await page.locator("[data-testid=judged-read][data-right=false]").waitFor();
+  await page.getByTestId("loading").waitFor({ state: "detached" });
+  assert.deepEqual([...new Set(site.named())], ["grading"]);
+  await page.context().close();
+});
+
+test("the lab, a challenge and the editor wait visibly for their own part, and can try again", labOptions, async () => {
+  for (const [address, wanted, parts] of [["?lab", "server-S1", ["lab"]], ["#/course/lose-an-ok", "hand-in", ["grading"]], ["#/editor", "editor", ["editor", "grading"]]]) {
+    const site = await gatedSite();
+    const page = await visit(`${site.origin}/${address}`);
+    await page.getByTestId("loading").getByRole("progressbar").waitFor();
+    await assertAccessible(page);
+    await failAndRetry(site, page);
+    await page.getByTestId(wanted).waitFor();
+    await page.getByTestId("loading").waitFor({ state: "detached" });
+    assert.deepEqual([...new Set(site.named())].sort(), parts);
+    await page.context().close();
+  }
 });

@@ -13,6 +13,7 @@
 //! - `dialogs` and `notifications` show dialogs, toasts and announcements.
 //! - `course` and `compare` take over the page for the course or for a comparison.
 //! - `design` writes the scenario of a new cluster.
+//! - `parts` lets the optimized site download the lab's page, the grader and the editor on demand.
 //! - `browser` wraps the browser's interfaces.
 
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
@@ -45,6 +46,7 @@ mod notice;
 mod notifications;
 mod opening;
 mod panes;
+mod parts;
 mod pieces;
 mod playback;
 mod playground;
@@ -53,6 +55,7 @@ mod restart;
 mod route;
 mod runs;
 mod saved_runs;
+mod shell;
 mod spacetime;
 mod stage;
 mod startup;

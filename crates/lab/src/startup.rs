@@ -12,12 +12,13 @@ use yew::prelude::*;
 use crate::act::UnreadableRun;
 use crate::browser::saved_runs::new_id;
 use crate::browser::{dom, tab};
-use crate::course::addressed;
+use crate::course::{self, addressed};
 use crate::notice::Notice;
 use crate::opening::{Pending, Slice, error_message, reason};
-use crate::playground::{InitialRuns, Playground};
+use crate::playground::{InitialRuns, LAB, Playground};
 use crate::runs::{ROOT_BRANCH_NAME, default_run};
-use crate::{route, undo_history};
+use crate::shell::{self, Destination};
+use crate::{parts, route, undo_history};
 
 /// The id and bytes of the run that this tab saved before a reload.
 #[derive(Clone, PartialEq, Properties)]
@@ -43,9 +44,12 @@ enum RunSource {
 pub(crate) enum Message {
     Slice,
     Cancel,
+    /// The lab's page has been downloaded.
+    Loaded,
 }
 
 pub(crate) struct Startup {
+    destination: Destination,
     pending: Option<Pending>,
     source: RunSource,
     /// The time to advance the run to, which is how far it had played before a reload.
@@ -60,7 +64,12 @@ impl Component for Startup {
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
+        let destination = if course::is_addressed() { Destination::Course } else { Destination::Lab };
+        if destination == Destination::Lab {
+            LAB.prefetch();
+        }
         let mut startup = Self {
+            destination,
             pending: None,
             source: RunSource::Scenario(None),
             watched: tab::watched(),
@@ -82,6 +91,7 @@ impl Component for Startup {
     fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         match message {
             Message::Slice => self.slice(ctx),
+            Message::Loaded => true,
             Message::Cancel => {
                 let (notice, is_error) = match &self.source {
                     RunSource::Kept(..) => (
@@ -106,34 +116,19 @@ impl Component for Startup {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         if let Some(entered) = &self.entered {
+            // The lab's first notifications must not expire while its page is being downloaded.
+            if self.destination == Destination::Lab && LAB.get().is_none() {
+                let loaded = ctx.link().callback(|()| Message::Loaded);
+                return shell::draw(self.destination, parts::wait_for(&LAB, loaded), "");
+            }
             return html! { <Playground key="playground" entered={entered.clone()} /> };
         }
+        let Some(pending) = self.pending.as_ref().filter(|pending| pending.shows_card()) else {
+            return shell::draw(self.destination, shell::status("Setting up the cluster…"), "");
+        };
         let cancel = ctx.link().callback(|_: MouseEvent| Message::Cancel);
-        let announced = self.pending.as_ref().filter(|pending| pending.shows_card());
-        html! {
-            <div key="shell" class="page shell">
-                <div key="bar" class="bar"></div>
-                <main key="main">
-                    <section key="story" class="story">
-                        <h1>{ "The lab" }</h1>
-                        <p>{ "Build a storage cluster, break it the way real clusters break, and see which copies survive." }</p>
-                    </section>
-                    <section key="center" class="center">
-                        if let Some(pending) = announced {
-                            { pending.draw(cancel) }
-                        } else {
-                            <p key="loading" class="loading" role="status">{ "Setting up the cluster…" }</p>
-                        }
-                    </section>
-                    <section key="panes" class="panes-shell"></section>
-                </main>
-                <footer key="footer"><div class="log"></div></footer>
-                <div key="spoken" class="unseen" aria-live="polite" data-testid="spoken">
-                    { announced.map(|pending| format!("Opening {}. Press Cancel to stop.", pending.what()))
-                        .unwrap_or_default() }
-                </div>
-            </div>
-        }
+        let spoken = format!("Opening {}. Press Cancel to stop.", pending.what());
+        shell::draw(self.destination, pending.draw(cancel), &spoken)
     }
 }
 

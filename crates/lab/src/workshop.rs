@@ -10,8 +10,26 @@ use replicarium_engine::sim::Time;
 use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_session::{InterpreterTimeouts, Session};
+use replicarium_table::opening::NOT_LOADED;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
+
+use crate::parts::part;
+
+#[derive(Clone, Copy)]
+struct Checks {
+    start: fn(&mut WorkshopExercise, &str, bool) -> Result<(), String>,
+    step: fn(&mut Grading) -> Result<Option<usize>, String>,
+    finish: fn(Grading) -> String,
+}
+
+part!(CHECKS: Checks in grading = Checks { start, step, finish });
+
+/// Downloads what grading needs. Returns whether that has arrived.
+#[wasm_bindgen(js_name = loadChecks)]
+pub async fn load_checks() -> bool {
+    CHECKS.load().await.is_ok()
+}
 
 #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
 fn text(error: impl ToString) -> String {
@@ -78,17 +96,14 @@ impl WorkshopExercise {
     /// Starts to grade this code.
     #[wasm_bindgen(js_name = startGrading)]
     pub fn start_grading(&mut self, source: &str, is_assessment: Option<bool>) -> Result<(), String> {
-        let submission = Submission::of_code(&self.exercise, source);
-        let grading = Grading::new(&self.exercise, &submission, &Secret::default()).map_err(grading_error)?;
-        self.grading = Some(grading.assessing(is_assessment == Some(true)));
-        Ok(())
+        (CHECKS.get().ok_or(NOT_LOADED)?.start)(self, source, is_assessment == Some(true))
     }
 
     /// Does one slice of grading. Returns the number of criteria that are done, or none at the end.
     #[wasm_bindgen(js_name = stepGrading)]
     pub fn step_grading(&mut self) -> Result<Option<usize>, String> {
         let Some(grading) = &mut self.grading else { return Ok(None) };
-        Ok(grading.step().map_err(grading_error)?.map(|progress| progress.done))
+        (CHECKS.get().ok_or(NOT_LOADED)?.step)(grading)
     }
 
     /// How far the search is, in a few words, if one is at work.
@@ -103,24 +118,38 @@ impl WorkshopExercise {
     /// The result of each criterion, with a link to the run that fails it.
     #[wasm_bindgen(js_name = finishGrading)]
     pub fn finish_grading(&mut self) -> Option<String> {
-        let mut grading = self.grading.take()?;
-        let runs = grading.take_counterexamples();
-        let grade = grading.finish();
-        let criteria = grade.criteria.iter().map(|one| {
-            let run = runs.iter().find(|(id, _)| *id == one.id).map(|(_, run)| &run.session);
-            json!({
-                "title": one.title,
-                "passed": one.passed,
-                "found": one.found,
-                "score": one.score,
-                "maximum": one.maximum,
-                "advice": one.feedback,
-                "run": run.map(outcome),
-                "isFind": run.is_some() && one.id == "search",
-            })
-        });
-        Some(criteria.collect::<Value>().to_string())
+        Some((CHECKS.get()?.finish)(self.grading.take()?))
     }
+}
+
+fn start(task: &mut WorkshopExercise, source: &str, is_assessment: bool) -> Result<(), String> {
+    let submission = Submission::of_code(&task.exercise, source);
+    let grading = Grading::new(&task.exercise, &submission, &Secret::default()).map_err(grading_error)?;
+    task.grading = Some(grading.assessing(is_assessment));
+    Ok(())
+}
+
+fn step(grading: &mut Grading) -> Result<Option<usize>, String> {
+    Ok(grading.step().map_err(grading_error)?.map(|progress| progress.done))
+}
+
+fn finish(mut grading: Grading) -> String {
+    let runs = grading.take_counterexamples();
+    let grade = grading.finish();
+    let criteria = grade.criteria.iter().map(|one| {
+        let run = runs.iter().find(|(id, _)| *id == one.id).map(|(_, run)| &run.session);
+        json!({
+            "title": one.title,
+            "passed": one.passed,
+            "found": one.found,
+            "score": one.score,
+            "maximum": one.maximum,
+            "advice": one.feedback,
+            "run": run.map(outcome),
+            "isFind": run.is_some() && one.id == "search",
+        })
+    });
+    criteria.collect::<Value>().to_string()
 }
 
 /// The code in a link; none if its protocol is built in.

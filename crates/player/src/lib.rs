@@ -20,7 +20,7 @@ mod pace;
 #[path = "../../../tests/support/parallel.rs"]
 #[cfg(test)]
 mod parallel;
-mod parts;
+pub mod parts;
 mod player;
 #[cfg(feature = "program")]
 pub mod program;

@@ -10,35 +10,59 @@
 //! reports the panic.
 
 use std::pin::Pin;
-use std::sync::OnceLock;
+use std::sync::{Once, OnceLock};
 
 /// A download that has failed, and can be tried again.
-pub(crate) struct NotLoaded;
+pub struct NotLoaded;
 
-pub(crate) type Download<T> = Pin<Box<dyn Future<Output = Result<T, NotLoaded>>>>;
+/// A download in progress.
+pub type Download<T> = Pin<Box<dyn Future<Output = Result<T, NotLoaded>>>>;
 
-pub(crate) struct Part<T> {
+/// A table of functions that may not have arrived yet.
+pub struct Part<T> {
     table: OnceLock<T>,
-    download: fn() -> Download<T>,
+    origin: Origin<T>,
+    prefetched: Once,
+}
+
+enum Origin<T> {
+    Download(fn() -> Download<T>),
+    Linked(T),
 }
 
 impl<T: Copy> Part<T> {
-    pub(crate) const fn new(download: fn() -> Download<T>) -> Self {
-        Self { table: OnceLock::new(), download }
+    /// A part that arrives with this download.
+    pub const fn new(download: fn() -> Download<T>) -> Self {
+        Self { table: OnceLock::new(), origin: Origin::Download(download), prefetched: Once::new() }
+    }
+
+    /// A part that is there from the start.
+    pub const fn linked(table: T) -> Self {
+        Self { table: OnceLock::new(), origin: Origin::Linked(table), prefetched: Once::new() }
     }
 
     /// The table, if the part has arrived.
-    pub(crate) fn get(&self) -> Option<T> {
-        self.table.get().copied()
+    pub fn get(&self) -> Option<T> {
+        match self.origin {
+            Origin::Download(_) => self.table.get().copied(),
+            Origin::Linked(table) => Some(table),
+        }
     }
 
-    /// Starts the download beside that of another part. Whoever needs this one reports a failure.
-    pub(crate) fn prefetch(&'static self) {
-        wasm_bindgen_futures::spawn_local(async { drop(self.load().await) });
+    /// Starts the download once, before the part is needed. Whoever needs it reports a failure.
+    pub fn prefetch(&'static self) {
+        self.prefetched.call_once(|| wasm_bindgen_futures::spawn_local(async { drop(self.load().await) }));
     }
 
-    pub(crate) async fn load(&self) -> Result<T, NotLoaded> {
-        let table = (self.download)().await?;
+    /// Downloads the part, unless it has arrived.
+    ///
+    /// # Errors
+    /// If the download fails.
+    pub async fn load(&self) -> Result<T, NotLoaded> {
+        let table = match self.origin {
+            Origin::Download(download) => download().await?,
+            Origin::Linked(table) => table,
+        };
         Ok(*self.table.get_or_init(|| table))
     }
 }

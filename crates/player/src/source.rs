@@ -44,7 +44,6 @@ pub(crate) fn saved(session: &Session) -> Arc<[u8]> {
 #[derive(Clone, Copy)]
 pub(crate) struct Stories {
     pub(crate) built_in: fn(&str) -> Result<Arc<Scenario>, String>,
-    pub(crate) website: fn() -> Result<Source, String>,
     of_link: fn(&str) -> Result<Opening, String>,
     of_saved: fn(&[u8]) -> Result<Opening, String>,
     /// The next example in the gallery.
@@ -55,7 +54,6 @@ pub(crate) struct Stories {
 
 part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
     built_in,
-    website,
     of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
     of_saved: |bytes| match StoredBranches::read(bytes) {
         Ok(stored) => Ok(stored.opening()),
@@ -70,7 +68,8 @@ pub(crate) fn loaded_stories() -> Result<Stories, String> {
     STORIES.get().ok_or_else(|| NOT_LOADED.to_owned())
 }
 
-fn website() -> Result<Source, String> {
+/// The run that the website begins with. A part with the reader of scenarios must be loaded first.
+pub(crate) fn website() -> Result<Source, String> {
     let scenario = with_settings(&Scenario::free_play(), &replicarium_table::website::settings());
     scenario.map(|scenario| Source::of(Arc::new(scenario))).map_err(|error| refusal(&error))
 }

@@ -4,6 +4,7 @@ pub mod manual;
 pub mod notices;
 pub mod npm;
 pub mod offline;
+mod parts;
 pub mod programs;
 pub mod scorm;
 pub mod site;
@@ -136,7 +137,7 @@ impl<'a> Build<'a> {
     }
 
     fn is_split(&self, program: &Program) -> bool {
-        program.has_parts && self.mode.is_optimized() && setup::has_splitter()
+        program.split_feature.is_some() && self.mode.is_optimized() && setup::has_splitter()
     }
 
     fn cargo(&self, program: &Program) -> Command {
@@ -160,8 +161,10 @@ impl<'a> Build<'a> {
                 // None of its parts fit the usual build.
                 .env("CARGO_TARGET_DIR", self.project.target().join(SMALLEST_TARGET));
         }
-        if self.is_split(program) {
-            cargo.args(["--features", "split", "--", "-Clink-arg=--emit-relocs"]);
+        if self.is_split(program)
+            && let Some(feature) = program.split_feature
+        {
+            cargo.args(["--features", feature, "--", "-Clink-arg=--emit-relocs"]);
         }
         cargo
     }
@@ -176,7 +179,13 @@ impl<'a> Build<'a> {
     }
 
     fn bind(&self, program: &Program) -> Result<()> {
-        let is_optimized = self.mode.is_optimized() && setup::has_wasm_opt();
-        programs::bind(self.project, program, &self.output().join(program.built), self.is_split(program), is_optimized)
+        let optimizer = if self.mode.is_optimized() { setup::wasm_opt() } else { None };
+        programs::bind(
+            self.project,
+            program,
+            &self.output().join(program.built),
+            self.is_split(program),
+            optimizer.as_deref(),
+        )
     }
 }

@@ -3,8 +3,9 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result};
 
+use crate::build::parts;
 use crate::project::{Optimized, Project};
 use crate::setup;
 use crate::system::files;
@@ -25,8 +26,8 @@ pub struct Program {
     pub alone: &'static [&'static str],
     /// The file that cargo builds.
     pub built: &'static str,
-    /// Whether its source marks parts that are downloaded on demand.
-    pub has_parts: bool,
+    /// The cargo feature that marks its parts, if some are downloaded on demand.
+    pub split_feature: Option<&'static str>,
 }
 
 /// The program that the front page and figures share.
@@ -38,7 +39,7 @@ pub const SIMPLE_VIEW: Program = Program {
     target: ["--example", "figure"],
     alone: &["--package", "replicarium-player", "--features", "program,shared-build"],
     built: "examples/figure.wasm",
-    has_parts: true,
+    split_feature: Some("split"),
 };
 
 pub const LAB: Program = Program {
@@ -55,7 +56,7 @@ pub const LAB: Program = Program {
         "playground,replicarium-engine/on-demand",
     ],
     built: "playground.wasm",
-    has_parts: false,
+    split_feature: Some("replicarium-lab/split"),
 };
 
 pub const NINES: Program = Program {
@@ -66,7 +67,7 @@ pub const NINES: Program = Program {
     target: ["--example", "nines"],
     alone: &["--package", "replicarium-nines"],
     built: "examples/nines.wasm",
-    has_parts: false,
+    split_feature: None,
 };
 
 /// Sorting by name puts the instances of a generic function side by side, where gzip finds what they have in common.
@@ -84,9 +85,6 @@ const OPTIMIZATIONS: [&str; 6] = [
 const LAST_PASSES: [&str; 4] =
     ["--reorder-functions-by-name", "--strip-debug", "--strip-producers", "--strip-target-features"];
 
-/// The splitter's loader of parts.
-const PARTS_LOADER: &str = "__wasm_split.js";
-
 /// The folder with a program's files, under names without a checksum.
 pub fn folder(project: &Project, program: &Program) -> PathBuf {
     let is_optimized = match project.optimized() {
@@ -98,25 +96,35 @@ pub fn folder(project: &Project, program: &Program) -> PathBuf {
 }
 
 /// Makes the program's files from the Wasm that cargo has `built`, unless they were made from that same file.
-pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, is_optimized: bool) -> Result<()> {
+pub fn bind(
+    project: &Project,
+    program: &Program,
+    built: &Path,
+    is_split: bool,
+    optimizer: Option<&Path>,
+) -> Result<()> {
     let folder = folder(project, program);
     // `serve` and the tests may get here at the same time. The second one then finds the files ready.
     let _lock = lock(&folder.with_extension("lock"))?;
     let modified = fs::metadata(built).and_then(|file| file.modified());
     let modified = modified.with_context(|| format!("{} can't be read", built.display()))?;
     let stamp = folder.with_extension("source");
-    let optimizer = is_optimized.then_some(setup::BINARYEN_VERSION);
-    let source = format!("{} {modified:?} {optimizer:?}", built.display());
+    let version = optimizer.map(|_| setup::BINARYEN_VERSION);
+    let source = format!("{} {modified:?} {version:?}", built.display());
     if folder.is_dir() && fs::read_to_string(&stamp).is_ok_and(|known| known == source) {
         return Ok(());
     }
     files::write(&stamp, "")?;
     files::empty(&folder)?;
-    let main = if is_split { split(program, built, &folder)? } else { built.to_owned() };
+    let main = if is_split {
+        parts::split(built, &folder, program.stem).with_context(|| format!("{} can't be split", program.title))?
+    } else {
+        built.to_owned()
+    };
     let mut bindgen = setup::bindgen(project)?;
     bindgen.arg(&main).args(["--target", "web", "--no-typescript", "--omit-default-module-path"]);
     // The functions' names would be a third of the download. A panic still names its line, and wasm-opt sorts by them.
-    if !is_optimized {
+    if optimizer.is_none() {
         bindgen.args(setup::WITHOUT_NAMES);
     }
     // The parts import what only the linker's exports keep alive.
@@ -125,12 +133,21 @@ pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, 
     if is_split {
         fs::remove_file(&main).with_context(|| format!("{} can't be removed", main.display()))?;
     }
-    for name in files::below(&folder)?.iter().filter(|name| is_optimized && files::has_extension(name, "wasm")) {
-        let wasm = folder.join(name);
-        quietly(command("wasm-opt").args(OPTIMIZATIONS).args(LAST_PASSES).arg(&wasm).arg("-o").arg(&wasm), None)
-            .with_context(|| format!("{} can't be optimized", program.title))?;
+    if let Some(optimizer) = optimizer {
+        optimize(optimizer, &folder).with_context(|| format!("{} can't be optimized", program.title))?;
+    }
+    if is_split {
+        parts::bundle_small_chunks(&folder)?;
     }
     files::write(&stamp, source)
+}
+
+fn optimize(optimizer: &Path, folder: &Path) -> Result<()> {
+    for name in files::below(folder)?.iter().filter(|name| files::has_extension(name, "wasm")) {
+        let wasm = folder.join(name);
+        quietly(command(optimizer).args(OPTIMIZATIONS).args(LAST_PASSES).arg(&wasm).arg("-o").arg(&wasm), None)?;
+    }
+    Ok(())
 }
 
 /// Waits until no other process has the file at `path`, and keeps it until the result is dropped.
@@ -141,31 +158,4 @@ fn lock(path: &Path) -> Result<File> {
         file.lock().map(|()| file)
     };
     open().with_context(|| format!("{} can't be locked", path.display()))
-}
-
-/// Writes the parts and their loader into `folder`, and returns the path of the main part.
-fn split(program: &Program, built: &Path, folder: &Path) -> Result<PathBuf> {
-    const STREAMING: &str = "WebAssembly.instantiateStreaming(src, imports)";
-    // Like the main part, the others must load from a host that doesn't know Wasm's media type.
-    const ANY_TYPE: &str = "WebAssembly.instantiate(await (await src).arrayBuffer(), imports)";
-    const FETCH: &str = "fetch(new URL(";
-    // Vite inlines the smallest parts as `data:` addresses, which a content security policy forbids fetching.
-    const FETCH_PART: &str = r#"
-async function fetchPart(url) {
-    if (url.protocol !== "data:") return fetch(url);
-    return new Response(Uint8Array.from(atob(url.pathname.split(",")[1]), (letter) => letter.charCodeAt(0)));
-}
-"#;
-    const SHARED_CHUNKS: &str = "deps.map(d => d())";
-    // Parts share chunks. A new attempt may join a download that began during an outage, and must not fail with it.
-    const TRIED_TWICE: &str = "deps.map(d => d().catch(d))";
-    run(command(setup::SPLITTER).arg(built).arg(folder).args(["--out-name", program.stem]))
-        .with_context(|| format!("{} can't be split", program.title))?;
-    let loader = files::read_text(&folder.join(PARTS_LOADER))?;
-    for call in [STREAMING, FETCH, SHARED_CHUNKS] {
-        ensure!(loader.contains(call), "the splitter's loader has no `{call}`");
-    }
-    let loader = loader.replace(FETCH, "fetchPart(new URL(").replace(SHARED_CHUNKS, TRIED_TWICE) + FETCH_PART;
-    files::write(&folder.join(PARTS_LOADER), loader.replace(STREAMING, ANY_TYPE))?;
-    Ok(folder.join(format!("{}.wasm", program.stem)))
 }

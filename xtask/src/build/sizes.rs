@@ -20,7 +20,7 @@ struct Download {
 }
 
 const FRONT_PAGE: [Download; 3] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_220_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_230_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &[
@@ -40,9 +40,14 @@ const FRONT_PAGE: [Download; 3] = [
     },
 ];
 
-const OTHER_VIEWS: [Download; 2] = [
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_290_000 },
-    Download { name: "durability calculator", paths: &["nines/"], budget: 154_800 },
+const OTHER_VIEWS: [Download; 3] = [
+    Download {
+        name: "course map and lessons",
+        paths: &["index.html", "lab-", "playground-", "wasm_split-"],
+        budget: 2_620_000,
+    },
+    Download { name: "parts of the lab and the course", paths: &["split_", "chunk_"], budget: 1_040_000 },
+    Download { name: "durability calculator", paths: &["nines/"], budget: 140_000 },
 ];
 
 /// Prints the sizes of the scripts and the Wasm at the top of `folder`.
@@ -118,18 +123,23 @@ mod tests {
     #[test]
     fn a_download_over_its_budget_fails() {
         let site = tempfile::tempdir().unwrap();
-        for name in ["figure/program-1_bg.wasm", "figure/split_stories-1.wasm", "playground-1_bg.wasm", "nines/a.wasm"]
-        {
+        for name in [
+            "figure/program-1_bg.wasm",
+            "figure/split_stories-1.wasm",
+            "playground-1_bg.wasm",
+            "split_lab-1.wasm",
+            "nines/a.wasm",
+        ] {
             files::write(&site.path().join(name), "wasm").unwrap();
         }
-        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 5, failed: 0, ..Tally::default() });
+        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 6, failed: 0, ..Tally::default() });
         let mut state = 1_u64;
         let noise = std::iter::repeat_with(|| {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             state.to_be_bytes()[0]
         });
-        files::write(&site.path().join("nines/b.js"), noise.take(OTHER_VIEWS[1].budget).collect::<Vec<_>>()).unwrap();
-        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 4, failed: 1, ..Tally::default() });
+        files::write(&site.path().join("nines/b.js"), noise.take(OTHER_VIEWS[2].budget).collect::<Vec<_>>()).unwrap();
+        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 5, failed: 1, ..Tally::default() });
     }
 
     #[test]

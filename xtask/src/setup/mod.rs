@@ -45,9 +45,9 @@ pub use crate::setup::wasm_bindgen::{TEST_RUNNER, WITHOUT_NAMES, bindgen};
 pub use crate::setup::wasm_opt::VERSION as BINARYEN_VERSION;
 use crate::system::process::Beside;
 
-/// Whether the pinned wasm-opt is installed. The page also builds without one.
-pub fn has_wasm_opt() -> bool {
-    wasm_opt::WasmOpt.detect().is_ok()
+/// The pinned wasm-opt, if it is installed. The page also builds without one.
+pub fn wasm_opt() -> Option<PathBuf> {
+    wasm_opt::pinned()
 }
 
 /// Whether the pinned splitter is installed. The page also builds without it.

@@ -1,7 +1,7 @@
 //! Step: wasm-opt, which makes the Wasm smaller.
 
 use std::env;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail, ensure};
 
@@ -9,10 +9,10 @@ use crate::setup::download::{Checksum, Download, Source};
 use crate::setup::step::{Installer, Step};
 use crate::setup::{conda, release, staging};
 use crate::system::node;
-use crate::system::process::{binaryen_folder, command, find, output};
+use crate::system::process::{binaryen_folder, command, find, find_all, output};
 
 /// The budgets in `build/sizes.rs` were measured with this version of Binaryen.
-pub const VERSION: &str = "121";
+pub const VERSION: &str = "132";
 
 const PROGRAM: &str = "wasm-opt";
 
@@ -29,7 +29,7 @@ impl Step for WasmOpt {
     }
 
     fn detect(&self) -> Result<String> {
-        let path = find(PROGRAM).context("wasm-opt is not installed")?;
+        let path = pinned().or_else(|| find(PROGRAM)).context("wasm-opt is not installed")?;
         check_version(&path)?;
         Ok(path.display().to_string())
     }
@@ -53,6 +53,11 @@ impl Step for WasmOpt {
     fn manual_instructions(&self) -> String {
         format!("install Node with npm, or put the wasm-opt of Binaryen {VERSION} on the path")
     }
+}
+
+/// The program of the pinned version. The cache may also hold an older one, from another source.
+pub fn pinned() -> Option<PathBuf> {
+    find_all(PROGRAM).into_iter().find(|path| check_version(path).is_ok())
 }
 
 fn download(system: &str, processor: &str, source: &Source) -> Result<Download> {

@@ -52,6 +52,12 @@ pub fn find(program: impl AsRef<OsStr>) -> Option<PathBuf> {
     which::which_in(program, Some(path), env::current_dir().ok()?).ok()
 }
 
+/// Like [`find`], but with every program of this name, in the order of the search.
+pub fn find_all(program: &str) -> Vec<PathBuf> {
+    let path = env::join_paths(search_path()).ok();
+    which::which_in_global(program, path).map(Iterator::collect).unwrap_or_default()
+}
+
 /// Runs a quick command and returns its standard output, or `None` if it fails.
 pub fn output(command: &mut Command) -> Option<String> {
     let output = command.stdin(Stdio::null()).stderr(Stdio::null()).output().ok()?;

@@ -141,6 +141,7 @@ pub const SMOKE: &[Test] = &[
     test("presenting", "Share offers the author"),
     test("parts", "the main part has only"),
     test("parts", "the front page plays without any part"),
+    test("parts", "the website needs only the guide"),
     test("parts", "a figure with a scenario of its own gets the reader"),
     test("parts", "a figure with a scenario of its own gets the other protocols"),
     test("parts", "a figure whose story can't be downloaded"),

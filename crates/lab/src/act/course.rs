@@ -46,6 +46,8 @@ pub(crate) enum CourseAct {
     Attempt(Box<Session>),
     /// Moves a challenge into the lab (`true`), or back into the simple view.
     InLab(bool),
+    /// The grader has been downloaded.
+    GraderLoaded,
     GradeSlice,
     /// Continues checking the locked-in answers.
     DecideSlice,

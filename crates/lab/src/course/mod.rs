@@ -68,6 +68,12 @@ pub(crate) fn addressed(fragment: &str) -> Option<Place> {
     }
 }
 
+/// Whether the page's address leads to a course.
+pub(crate) fn is_addressed() -> bool {
+    let fragment = crate::browser::dom::fragment();
+    addressed(&fragment).is_some() || (fragment.is_empty() && source::asked().is_some())
+}
+
 /// The address of an exercise, or of the map.
 pub(crate) fn address(id: Option<&str>) -> String {
     id.map_or_else(|| format!("#{ADDRESS}"), |id| format!("#{ADDRESS}/{id}"))

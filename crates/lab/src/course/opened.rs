@@ -55,6 +55,14 @@ impl AnswerVerdict {
     }
 }
 
+/// Work that waits until the grader has been downloaded.
+#[derive(Clone)]
+pub(crate) enum Postponed {
+    /// Grading again what the exercise was opened with.
+    Resuming,
+    Grading(Shared<Submission>),
+}
+
 /// An exercise that is open.
 #[derive(Clone)]
 pub(crate) struct Opened {
@@ -74,6 +82,7 @@ pub(crate) struct Opened {
     /// The grading progress as (done, total), while grading runs.
     pub(crate) graded: Option<(usize, usize)>,
     pub(crate) grade: Option<Shared<Grade>>,
+    pub(crate) postponed: Option<Postponed>,
     /// A counterexample for each criterion that the last attempt failed in a run.
     pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
     /// What counts for the student in this exercise.
@@ -123,6 +132,7 @@ impl Opened {
             task_moves: Vec::new(),
             graded: None,
             grade: None,
+            postponed: None,
             counterexamples: Shared::new(BTreeMap::new()),
             standing: Shared::new(Standing::default()),
             counting: Counting::default(),

@@ -12,6 +12,7 @@ use web_sys::Element;
 use yew::html::Scope;
 use yew::prelude::*;
 
+pub(crate) use self::lab::LAB;
 use self::lab::Lab;
 use self::scheduler::Scheduler;
 use crate::act::{Act, UnreadableRun};

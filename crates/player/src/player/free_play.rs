@@ -14,7 +14,7 @@ use super::response::{Outcome, Response};
 use super::task::Task;
 use crate::action::Action;
 use crate::free_play::FreePlay;
-use crate::source::{Source, loaded_stories};
+use crate::source::{self, Source};
 
 /// The answer to a control that only an earlier picture had.
 pub(super) const OUTDATED: &str = "The cluster has just changed, so nothing was done. Look again, and choose anew.";
@@ -91,9 +91,7 @@ pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context:
         }
         RunMessage::Undo => free_play.undo(None)?,
         RunMessage::Redo => free_play.redo()?,
-        RunMessage::Replay if is_website(free_play.session()) => {
-            return Ok(Response::Rerun((loaded_stories()?.website)()?));
-        }
+        RunMessage::Replay if is_website(free_play.session()) => return Ok(Response::Rerun(source::website()?)),
         RunMessage::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
     }
     Ok(Response::Nothing)

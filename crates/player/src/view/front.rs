@@ -21,6 +21,7 @@ use super::handout::{self, HANDOUT};
 use super::lab_link::LabLink;
 use super::player::PlayerView;
 use super::player::story::STAGE;
+use super::route::{self, WEBSITE_ROUTE};
 use super::save::Save;
 use super::saved_run::SavedRun;
 use super::share::{Host, Page, RunSnapshot};
@@ -34,12 +35,11 @@ use crate::parts::{NotLoaded, part, with_reader};
 use crate::player::effect::Report;
 use crate::player::message::{FreePlayMessage, RunMessage};
 use crate::player::story::Story;
-use crate::source::{STORIES, Source};
+use crate::source::Source;
 use crate::subject::is_table_story;
 use crate::walkthrough::Walkthrough;
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
-const WEBSITE_ROUTE: &str = "#/website";
 const WEBSITE_TITLE: &str = "Keep a website up. See what its visitors get.";
 pub(crate) const BUTTONS: [Button; 11] = [
     Button::Write,
@@ -133,24 +133,6 @@ fn fragment() -> String {
     location().and_then(|location| location.hash().ok()).unwrap_or_default()
 }
 
-/// The run of a fragment; `static/route.js` sends all other fragments to the lab.
-fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Result<Source, String>> {
-    if let Some(bytes) = saved_run?.record().run() {
-        return STORIES.get().map(|_| Ok(Source::Saved(bytes)));
-    }
-    if fragment.starts_with("#/view/") {
-        return STORIES.get().map(|_| Ok(Source::Link(fragment.to_owned())));
-    }
-    if fragment == WEBSITE_ROUTE {
-        return STORIES.get().map(|stories| (stories.website)());
-    }
-    let scenario = match fragment.strip_prefix("#/example/") {
-        Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
-        None => Ok(Arc::new(Scenario::free_play())),
-    };
-    Some(scenario.map(Source::of))
-}
-
 impl Component for Front {
     type Message = Message;
     type Properties = ();
@@ -190,7 +172,10 @@ impl Component for Front {
                 self.has_moved = true;
             }
             Message::Loaded => {
-                self.source = self.source.take().or_else(|| source(&self.fragment, self.saved_run.as_ref()));
+                if self.examples.is_some() {
+                    STAGE.prefetch();
+                }
+                self.source = self.source.take().or_else(|| route::source(&self.fragment, self.saved_run.as_ref()));
             }
             Message::Restored(visit, _) if visit != self.visits => {}
             Message::Restored(_, Ok(saved_run)) => self.open(Some(saved_run)),
@@ -322,7 +307,7 @@ impl Front {
 
     /// Recreates the content.
     fn open(&mut self, saved_run: Option<SavedRun>) {
-        self.source = source(&self.fragment, saved_run.as_ref());
+        self.source = route::source(&self.fragment, saved_run.as_ref());
         self.saved_run = saved_run;
         self.run = SharedRun::default();
         self.has_content = true;
@@ -386,11 +371,12 @@ impl Front {
         let source = match self.source.clone() {
             Some(Ok(source)) => source,
             Some(Err(error)) => return failure(error),
-            None if self.saved_run.is_none() => {
-                return keyed("reading", html! { <p class="loading">{ "Loading…" }</p> });
+            None => {
+                let Some(saved_run) = &self.saved_run else {
+                    return keyed("reading", html! { <p class="loading">{ "Loading…" }</p> });
+                };
+                return keyed("loading", route::wait_for_source(&self.fragment, saved_run, loaded));
             }
-            None if STORIES.get().is_some() => return keyed("links", loading::wait_for(&EXAMPLES, loaded)),
-            None => return keyed("loading", loading::wait_for(&STORIES, loaded)),
         };
         let mut buttons = BUTTONS.to_vec();
         if self.example().is_some() {

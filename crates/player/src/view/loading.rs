@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::parts::{Download, Part};
 
 /// Downloads a part, says so, and offers to try again after a failure. `done` is called once the part is there.
-pub(super) fn wait_for<T: Copy>(part: &'static Part<T>, done: Callback<()>) -> Html {
+pub fn wait_for<T: Copy>(part: &'static Part<T>, done: Callback<()>) -> Html {
     let start = Callback::from(move |()| -> Download<()> { Box::pin(async { part.load().await.map(drop) }) });
     // Without a key, the placeholder of one part would stay for the next, and never start that download.
     html! { <Loading key={std::ptr::from_ref(part).addr()} {start} {done} /> }

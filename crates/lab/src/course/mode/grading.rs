@@ -1,6 +1,6 @@
 //! Grades an attempt in slices.
 
-use replicarium_course::{Grade, Grading, Secret, Submission, grade};
+use replicarium_course::{Deciding, Grade, Grading, Secret, Submission, grade};
 use replicarium_report::GradeReport;
 use replicarium_session::Session;
 use serde::Serialize;
@@ -9,12 +9,30 @@ use super::state::CourseState;
 use crate::act::Act;
 use crate::browser::{dom, embedding};
 use crate::course::finding;
+use crate::course::opened::{Opened, Postponed};
 use crate::course::{CourseAct, assignment};
 use crate::effect::Effects;
 use crate::labels::Shared;
+use crate::parts::part;
 
 /// The time budget of one slice of grading.
 const SLICE_MS: f64 = 8.0;
+
+/// A lesson can begin without it, so it arrives while the student reads.
+#[derive(Clone, Copy)]
+pub(super) struct Grader {
+    decide: fn(&mut Opened, &mut Deciding) -> bool,
+    start: fn(&mut CourseState, &Submission, &mut Effects),
+    resume: fn(&mut CourseState, &Session, &mut Effects),
+    go_on: fn(&mut CourseState, &Session, &mut Effects),
+}
+
+part!(pub(super) GRADER: Grader in grading = Grader {
+    decide: Opened::decide,
+    start: CourseState::start_grading,
+    resume: CourseState::resume_grading,
+    go_on: CourseState::go_on_grading,
+});
 
 /// The result sent to an embedding page: the grade, and the submission that reproduces it.
 #[derive(Serialize)]
@@ -58,6 +76,29 @@ impl CourseState {
 
     /// Grades a submission file as it is, a resumed attempt that was graded before, or answers that have no grade yet.
     pub(super) fn grade_again(&mut self, session: &Session, out: &mut Effects) {
+        match GRADER.get() {
+            Some(grader) => (grader.resume)(self, session, out),
+            None => self.postpone(Postponed::Resuming),
+        }
+    }
+
+    fn postpone(&mut self, work: Postponed) {
+        if let Some(opened) = &mut self.opened {
+            opened.postponed = Some(work);
+        }
+    }
+
+    /// Does what has waited for the grader.
+    pub(super) fn grader_loaded(&mut self, session: &Session, out: &mut Effects) {
+        let Some(work) = self.opened.as_mut().and_then(|opened| opened.postponed.take()) else { return };
+        self.decide_slice(out);
+        match work {
+            Postponed::Resuming => self.grade_again(session, out),
+            Postponed::Grading(submission) => self.grade(&submission, out),
+        }
+    }
+
+    fn resume_grading(&mut self, session: &Session, out: &mut Effects) {
         let Some(opened) = &mut self.opened else { return };
         if let Some(submission) = opened.submitted.clone() {
             return self.grade(&submission, out);
@@ -84,6 +125,13 @@ impl CourseState {
     }
 
     fn grade(&mut self, submission: &Submission, out: &mut Effects) {
+        match GRADER.get() {
+            Some(grader) => (grader.start)(self, submission, out),
+            None => self.postpone(Postponed::Grading(Shared::new(submission.clone()))),
+        }
+    }
+
+    fn start_grading(&mut self, submission: &Submission, out: &mut Effects) {
         let Some(opened) = &mut self.opened else { return };
         let total = opened.exercise.criteria.len() + opened.exercise.asked().count();
         let grading = Grading::new(&opened.exercise, submission, &Secret::default());
@@ -108,6 +156,12 @@ impl CourseState {
     }
 
     pub(super) fn grade_slice(&mut self, session: &Session, out: &mut Effects) {
+        if let Some(grader) = GRADER.get() {
+            (grader.go_on)(self, session, out);
+        }
+    }
+
+    fn go_on_grading(&mut self, session: &Session, out: &mut Effects) {
         let Some(grading) = &mut self.grading else { return };
         let until_ms = dom::now_ms() + SLICE_MS;
         loop {
@@ -195,9 +249,9 @@ impl CourseState {
 
     /// Checks the locked-in answers for one slice.
     pub(super) fn decide_slice(&mut self, out: &mut Effects) {
-        let Some(opened) = &mut self.opened else { return };
+        let Some((opened, grader)) = self.opened.as_mut().zip(GRADER.get()) else { return };
         let until_ms = dom::now_ms() + SLICE_MS;
-        while opened.decide(&mut self.deciding) {
+        while (grader.decide)(opened, &mut self.deciding) {
             if dom::now_ms() > until_ms {
                 return out.later(Act::Course(CourseAct::DecideSlice));
             }

@@ -6,14 +6,16 @@ use replicarium_session::Session;
 
 use super::MAP_HEADING;
 use super::begin::InitialState;
+use super::grading::GRADER;
 use super::state::CourseState;
+use super::view::CHALLENGE;
 use crate::act::Act;
 use crate::act::course::LoadedCourse;
 use crate::act::load_error::LoadError;
 use crate::browser::embedding;
 use crate::course::source::{Source, is_course_site};
 use crate::course::{CourseAct, abandoned, assignment};
-use crate::effect::Effects;
+use crate::effect::{Effect, Effects, Task};
 use crate::labels::Shared;
 
 impl CourseState {
@@ -41,6 +43,7 @@ impl CourseState {
                 self.map = Some(Shared::new(map));
                 self.outline = outline;
                 self.report_to_platform();
+                prefetch_grader(out);
             }
             Err(failure) => {
                 self.request_update();
@@ -160,4 +163,17 @@ impl CourseState {
         // The address still names the exercise that the student wanted.
         out.send(Act::HashChanged);
     }
+}
+
+/// Downloads the grader and the challenges while the student reads. A page that waits for them reports a failure.
+fn prefetch_grader(out: &mut Effects) {
+    if GRADER.get().is_some() {
+        return;
+    }
+    let download = async {
+        CHALLENGE.load().await.ok()?;
+        GRADER.load().await.ok()?;
+        Some(Act::Course(CourseAct::GraderLoaded))
+    };
+    out.push(Effect::Browser(Task::Spawn(Box::pin(download))));
 }

@@ -109,6 +109,7 @@ impl CourseMode {
             (CourseAct::CodeChecked(json), Some(course)) => course.code_checked(&json),
 
             (CourseAct::Grade, Some(course)) => course.grade_attempt(session, out),
+            (CourseAct::GraderLoaded, Some(course)) => course.grader_loaded(session, out),
             (CourseAct::GradeSlice, Some(course)) => course.grade_slice(session, out),
             (CourseAct::DecideSlice, Some(course)) => course.decide_slice(out),
             (CourseAct::StopGrading, Some(course)) => course.stop_grading(),

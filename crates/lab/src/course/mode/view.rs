@@ -3,24 +3,34 @@
 use replicarium_course::Exercise;
 use replicarium_course::progress::Standing;
 use replicarium_engine::sim::Time;
+use replicarium_player::parts::Part;
 use replicarium_player::related::Related;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_stage::history;
 use yew::prelude::*;
 
+use super::grading::GRADER;
 use super::state::CourseState;
 use super::{CourseMode, map, unreadable};
 use crate::act::{Act, ImportAct};
 use crate::browser::files;
 use crate::course::card::Card;
-use crate::course::challenge::Challenge;
+use crate::course::challenge::{self, Challenge};
 use crate::course::lesson::Lesson;
+use crate::course::opened::Step;
 use crate::course::source::Source;
 use crate::course::workshop::WorkshopTask;
 use crate::course::{CourseAct, assignment, status, steps};
 use crate::editor::{self, Editor, LabRun};
 use crate::names;
+use crate::parts::{self, part};
+
+type DrawChallenge = fn(challenge::Props) -> Html;
+type DrawEditor = fn(editor::Props) -> Html;
+
+part!(pub(super) CHALLENGE: DrawChallenge in grading = |props| html! { <Challenge key="challenge" ..props /> });
+part!(EDITOR: DrawEditor in editor = |props| html! { <Editor key="editor" ..props /> });
 
 impl CourseMode {
     /// The name of the current page, for its tab and the browser's history.
@@ -55,7 +65,11 @@ impl CourseMode {
             if course.asks_student {
                 { assignment::form(course.progress.student(), act) }
             } else if course.shows_editor {
-                <Editor key="editor" lab_run={lab_run(session)} known={known(course)} act={act.clone()} />
+                if let Some(draw) = EDITOR.get() {
+                    { draw(editor::Props { lab_run: lab_run(session), known: known(course), act: act.clone() }) }
+                } else {
+                    { wait_for(&EDITOR, act) }
+                }
             } else {
                 { map::draw(course, act) }
             }
@@ -109,10 +123,16 @@ impl CourseMode {
         let act = act.clone();
         let exercise = if opened.exercise.is_challenge() {
             names::set(attempt.names());
-            html! {
-                <Challenge key="challenge" opened={opened.clone()} attempt={attempt.clone()} name={course.name()} {next_exercise}
-                    history={self.view_asked_history()} {measurements} {act} />
-            }
+            let Some(draw) = CHALLENGE.get() else { return Some(wait_for(&CHALLENGE, &act)) };
+            draw(challenge::Props {
+                opened: opened.clone(),
+                attempt: attempt.clone(),
+                name: course.name(),
+                next_exercise,
+                history: self.view_asked_history(),
+                measurements,
+                act,
+            })
         } else {
             let related = if course.source == Source::BuiltIn { Related::of_lesson(&opened.exercise.id) } else { None };
             let is_next = |id: &str| next_exercise.as_ref().is_some_and(|entry| entry.id == id);
@@ -120,6 +140,17 @@ impl CourseMode {
             html! { <Lesson key="lesson" opened={opened.clone()} name={course.name()} {challenge} {next_exercise} {related} {measurements} {act} /> }
         };
         Some(exercise)
+    }
+
+    /// The download of the grader, once the student waits for it.
+    pub(crate) fn view_awaited_grader(&self, act: &Callback<Act>) -> Option<Html> {
+        let opened = self.opened().filter(|opened| opened.postponed.is_some())?;
+        let is_awaited = match opened.step {
+            Step::Predict | Step::Observe | Step::Happened => false,
+            Step::Why | Step::Challenge => true,
+            Step::Work => CHALLENGE.get().is_some(),
+        };
+        is_awaited.then(|| parts::wait_for(&GRADER, act.reform(|()| Act::Course(CourseAct::GraderLoaded))))
     }
 
     /// The history that a challenge asks about. The verdict appears once the questions are answered.
@@ -143,6 +174,11 @@ impl CourseMode {
             html! { <Card key={format!("exercise-{}", opened.exercise.id)} opened={opened.clone()} act={act.clone()} /> },
         )
     }
+}
+
+/// Stands in for a page whose part is missing.
+fn wait_for<T: Copy>(part: &'static Part<T>, act: &Callback<Act>) -> Html {
+    html! { <main key="awaited" class="awaited-page">{ parts::wait_for(part, act.reform(|()| Act::Measure)) }</main> }
 }
 
 fn origin(course: &CourseState) -> Option<Html> {

@@ -3,9 +3,9 @@
 use replicarium_engine::notation::Names;
 use yew::prelude::*;
 
-use super::Lab;
-use crate::act::Dialog;
+use super::{LAB, Lab};
 use crate::act::spacetime::View;
+use crate::act::{Act, Dialog};
 use crate::browser::theme;
 use crate::card::steps;
 use crate::compare::state::ComparisonState;
@@ -16,7 +16,8 @@ use crate::dialogs::new_cluster::NewClusterDialog;
 use crate::dialogs::partition::PartitionDialog;
 use crate::dialogs::preview::Preview;
 use crate::header::Header;
-use crate::{compare, dialogs, export, names, saved_runs};
+use crate::shell::{self, Destination};
+use crate::{compare, dialogs, export, names, parts, saved_runs};
 
 impl Lab {
     pub(crate) fn title(&self) -> String {
@@ -42,21 +43,27 @@ impl Lab {
     pub(crate) fn view(&self) -> Html {
         // A comparison and a lesson have runs of their own, whose texts already have their names.
         names::set(Names::default());
-        if let Some(comparison) = self.comparison.current() {
-            self.comparison_page(comparison)
+        if let Some((comparison, part)) = self.comparison.current().zip(LAB.get()) {
+            (part.comparison_page)(self, comparison)
         } else if let Some(page) = self.course.view_workshop(&self.act) {
             page
         } else if let Some(map) = self.course.view_map(self.runs.session(), &self.act) {
             self.map_page(map)
         } else if let Some(exercise) = self.course.view_simple(&self.act) {
             self.exercise_page(exercise)
-        } else {
+        } else if let Some(part) = LAB.get() {
             names::set(self.runs.session().names());
-            names::shown(self.lab_page())
+            names::shown((part.page)(self))
+        } else if self.awaits_course {
+            shell::draw(Destination::Course, shell::status("Loading the course…"), "")
+        } else {
+            let is_in_exercise = self.course.is_open();
+            let loaded = self.act.reform(move |()| if is_in_exercise { Act::Measure } else { Act::HashChanged });
+            shell::draw(Destination::Lab, parts::wait_for(&LAB, loaded), "")
         }
     }
 
-    fn lab_page(&self) -> Html {
+    pub(super) fn lab_page(&self) -> Html {
         let act = &self.act;
         let session = self.runs.session();
         let locks = self.course.locks();
@@ -147,7 +154,7 @@ impl Lab {
         self.diagram.view_bar(view, self.can_show_table(), status, &self.act)
     }
 
-    fn comparison_page(&self, comparison: &ComparisonState) -> Html {
+    pub(super) fn comparison_page(&self, comparison: &ComparisonState) -> Html {
         let act = &self.act;
         let session = comparison.here();
         html! {
@@ -190,7 +197,7 @@ impl Lab {
             <div class="page on-lesson">
                 <div key="lesson-top" class="top">{ self.course.view_steps(act) }</div>
                 { exercise }
-                <div key="waiting" class="waiting">{ self.opener.view(act) }</div>
+                <div key="waiting" class="waiting">{ self.opener.view(act) }{ self.course.view_awaited_grader(act) }</div>
                 <div key="toasts" class="toasts course-toasts">{ self.notifications.view_toast(act) }</div>
                 { self.notifications.view_announcement() }
             </div>

@@ -8,11 +8,12 @@ mod sync;
 mod tests;
 
 use replicarium_player::view::update::Retry;
-use yew::{Callback, NodeRef};
+use replicarium_session::Branches;
+use yew::{Callback, Html, NodeRef};
 
 use super::InitialRuns;
-use crate::act::Act;
 use crate::act::spacetime::{SpaceTimeAct, View};
+use crate::act::{Act, Routing};
 use crate::analyses::Analyses;
 use crate::browser::dom;
 use crate::browser::ticker::Ticker;
@@ -30,6 +31,7 @@ use crate::notice::Notice;
 use crate::notifications::{EngineNotice, Notifications};
 use crate::opening::opener::Opener;
 use crate::panes::sidebar::Sidebar;
+use crate::parts::part;
 use crate::playback::Playback;
 use crate::policy::panels::PolicyPanels;
 use crate::route;
@@ -37,6 +39,24 @@ use crate::runs::{self, Runs};
 use crate::saved_runs::{self, SavedRuns, ViewSettings};
 use crate::spacetime::panel::DiagramPanel;
 use crate::stage::cluster::ClusterView;
+
+/// What only the lab's own page needs, and the course's map and lessons don't.
+#[derive(Clone, Copy)]
+pub(crate) struct LabPart {
+    page: fn(&Lab) -> Html,
+    comparison_page: fn(&Lab, &ComparisonState) -> Html,
+    route: fn(&mut Lab, Act, &mut Effects) -> bool,
+    intercept_for_comparison: fn(&mut ComparisonMode, &Act, bool, &mut Effects) -> Routing,
+    visit_comparison: fn(&mut ComparisonMode, &str, &Branches, &mut Effects) -> bool,
+}
+
+part!(pub(crate) LAB: LabPart in lab = LabPart {
+    page: Lab::lab_page,
+    comparison_page: Lab::comparison_page,
+    route: Lab::route_to_tool,
+    intercept_for_comparison: ComparisonMode::intercept,
+    visit_comparison: ComparisonMode::visit,
+});
 
 pub(super) struct Lab {
     runs: Runs,
@@ -62,6 +82,8 @@ pub(super) struct Lab {
 
     /// The view that the page's address asks for.
     linked_view: Option<View>,
+    /// Whether the page was opened for a course, and has not entered it yet.
+    awaits_course: bool,
     is_index_slice_pending: bool,
     /// Meanwhile the run stops, and the old picture stays.
     awaits_verdicts: bool,
@@ -100,6 +122,7 @@ impl Lab {
             course: CourseMode::default(),
             comparison: ComparisonMode::default(),
             linked_view,
+            awaits_course: course::is_addressed(),
             is_index_slice_pending: false,
             awaits_verdicts: false,
             tasks: Vec::new(),
@@ -140,6 +163,7 @@ impl Lab {
         self.monitor.begin_message();
         let is_frame = matches!(act, Act::Frame(_));
         let mut render = self.dispatch(act);
+        self.awaits_course &= !self.course.is_open();
         if render || !self.awaits_verdicts {
             render |= self.sync_table();
         }

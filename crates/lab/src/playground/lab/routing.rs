@@ -4,7 +4,7 @@ use replicarium_engine::world::{Command, Placement};
 use replicarium_player::view::search::Place;
 use replicarium_player::view::share::Host;
 
-use super::Lab;
+use super::{LAB, Lab};
 use crate::act::spacetime::View;
 use crate::act::{Act, Dialog, Draft, ExportAct, OpeningAct, Routing, ServerAction};
 use crate::browser::{dom, files, theme};
@@ -27,8 +27,11 @@ impl Lab {
         // The course goes first, so that an exercise's locks apply to everything else.
         let mut routing = self.course.intercept(&act, self.runs.session(), self.playback.is_playing(), out);
         self.perform_all(out);
-        if routing == Routing::Pass {
-            routing = self.comparison.intercept(&act, self.dialogs.current().is_some(), out);
+        if routing == Routing::Pass
+            && let Some(part) = LAB.get()
+        {
+            routing =
+                (part.intercept_for_comparison)(&mut self.comparison, &act, self.dialogs.current().is_some(), out);
             self.perform_all(out);
         }
         match routing {
@@ -57,7 +60,6 @@ impl Lab {
         let session = self.runs.session();
         let snapshot = self.monitor.snapshot();
         let dialog = self.dialogs.current();
-        let is_playing = self.playback.is_playing();
         let mut render = true;
         match act {
             Act::Frame(at_ms) => render = self.frame(at_ms),
@@ -74,15 +76,13 @@ impl Lab {
             Act::Opening(OpeningAct::Cancel) => self.opener.cancel(self.runs.branches(), out),
             Act::SavedRuns(act) => self.saved_runs.update(act, &self.runs, dialog, out),
             Act::Import(act) => render = self.importer.update(act, dialog, out),
-            Act::Export(act) => render = self.export(act, out),
-            Act::Analysis(act) => {
-                let place = if self.course.is_open() { Place::Exercise } else { Place::Lab };
-                self.analyses.update(act, session, is_playing, place, dialog, out);
+            // Only the lab's own page offers these.
+            Act::Export(_) | Act::Analysis(_) | Act::Compare(_) | Act::Share(_) => {
+                render = LAB.get().is_some_and(|part| (part.route)(self, act, out));
             }
             Act::Policy(act) => self.policy.update(act, session, out),
             Act::SpaceTime(act) => self.diagram.update(act, session, self.cluster_view(), out),
             Act::Course(act) => self.course.update(act, session, self.policy.unapplied(), out),
-            Act::Compare(act) => self.comparison.update(act, self.runs.branches(), self.runs.is_attempt(), out),
 
             Act::Apply(command) => self.apply(command, out),
             Act::ApplyAll(commands, name) => self.runs.apply_all(commands, &name, self.monitor.timeline(), out),
@@ -114,10 +114,6 @@ impl Lab {
             Act::Open(dialog) => self.dialogs.open(dialog),
             Act::CloseDialog => self.dialogs.close(self.analyses.why_paused_playback(), out),
             Act::Overwrite(file) => self.dialogs.overwrite(file, &snapshot.live),
-            Act::Share(page) => {
-                let host = if self.runs.is_attempt() { Host::Exercise } else { Host::Lab };
-                self.dialogs.share(page, host, session, self.current_view() == View::Table, is_playing, out);
-            }
 
             Act::Notify(text) => out.info(text),
             Act::BadSeed => out.error(format!("The seed must be a whole number from 0 to {}.", u64::MAX)),
@@ -141,12 +137,35 @@ impl Lab {
         render
     }
 
+    /// Returns whether to render.
+    pub(super) fn route_to_tool(&mut self, act: Act, out: &mut Effects) -> bool {
+        let session = self.runs.session();
+        let is_playing = self.playback.is_playing();
+        match act {
+            Act::Export(act) => return self.export(act, out),
+            Act::Analysis(act) => {
+                let place = if self.course.is_open() { Place::Exercise } else { Place::Lab };
+                self.analyses.update(act, session, is_playing, place, self.dialogs.current(), out);
+            }
+            Act::Compare(act) => self.comparison.update(act, self.runs.branches(), self.runs.is_attempt(), out),
+            Act::Share(page) => {
+                let host = if self.runs.is_attempt() { Host::Exercise } else { Host::Lab };
+                self.dialogs.share(page, host, session, self.current_view() == View::Table, is_playing, out);
+            }
+            _ => return false,
+        }
+        true
+    }
+
     pub(super) fn visit(&mut self, fragment: &str) -> bool {
         let out = &mut Effects::default();
         let is_in_course = self.course.visit(fragment, self.runs.session(), out);
         self.perform_all(out);
+        // Without the lab's page, the address is visited again once that has arrived.
         let render = is_in_course
-            || self.comparison.visit(fragment, self.runs.branches(), out)
+            || LAB
+                .get()
+                .is_none_or(|part| (part.visit_comparison)(&mut self.comparison, fragment, self.runs.branches(), out))
             || link::follow(fragment, self.runs.session(), out);
         self.perform_all(out);
         render

@@ -28,7 +28,7 @@ use crate::player::story::NARRATION;
 use crate::player::task::TASKS;
 use crate::player::{Environment, Player};
 use crate::search::attack;
-use crate::source::{STORIES, Source};
+use crate::source::{self, STORIES, Source};
 use crate::view::front::BUTTONS;
 
 pub(super) const FRAME_MS: f64 = 50.0;
@@ -89,11 +89,8 @@ impl Visitor {
     fn start(tab: Tab, disk: Rc<Disk>, saver: Saver, environment: Environment) -> Self {
         assert!(finish(STORIES.load()).is_ok());
         let record = Record::clone(&saver.record());
-        let first = if tab.is_website {
-            (STORIES.get().unwrap().website)().unwrap()
-        } else {
-            Source::of(Arc::new(Scenario::free_play()))
-        };
+        let first =
+            if tab.is_website { source::website().unwrap() } else { Source::of(Arc::new(Scenario::free_play())) };
         let source = record.run().map_or(first, Source::Saved);
         let options = Options { is_front: true, has_usual_buttons: true, ..Options::in_page(source, BUTTONS.to_vec()) };
         let mut visitor =

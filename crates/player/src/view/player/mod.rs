@@ -5,7 +5,7 @@ mod free_play;
 mod listeners;
 pub(super) mod picture;
 mod screen;
-mod sheets;
+pub(super) mod sheets;
 pub(crate) mod story;
 mod transport;
 
@@ -222,6 +222,10 @@ impl Component for PlayerView {
         if is_first {
             self.listeners.extend(self.nodes.root.get().map(|root| listeners::guard_clicks(&root)));
         }
+        // The guide's later steps arrive while the visitor reads what the first action has done.
+        if ctx.props().run.read(|player| player.mode().free_play().is_some_and(has_acted)) == Some(true) {
+            sheets::GUIDE.prefetch();
+        }
         self.focus.restore(self.nodes.root.cast().filter(|_| !is_first), &[free_play::CAPTION]);
         if let Some(part) = STAGE.get() {
             let resized = ctx.link().callback(|()| Input::Resized);
@@ -229,6 +233,10 @@ impl Component for PlayerView {
         }
         ctx.props().run.read(|player| self.paint(player));
     }
+}
+
+fn has_acted(free_play: &FreePlay) -> bool {
+    !free_play.session().commands().is_empty()
 }
 
 fn content(screen: &Screen<'_>, stage: &Stage) -> Html {

@@ -6,19 +6,23 @@ use replicarium_table::view::{SERVICE_VIEWS, ServiceViews};
 use yew::prelude::*;
 
 use super::screen::Screen;
-use crate::parts::{part, with_reader};
+use crate::parts::part;
 use crate::player::dialog::Sheet;
 use crate::player::task::{TASKS, Tasks};
 use crate::view::backup_question;
 
 #[derive(Clone, Copy)]
-pub(super) struct GuidePart {
+pub(crate) struct GuidePart {
     pub(super) tasks: Tasks,
     pub(super) draw: fn(&Screen<'_>, &Sheet) -> Html,
     pub(super) services: ServiceViews,
 }
 
-part!(pub(super) GUIDE: GuidePart in guide = with_reader(GuidePart { tasks: TASKS, draw, services: SERVICE_VIEWS }));
+part!(pub(crate) GUIDE: GuidePart in guide = {
+    // Free play needs the reader for the website and for a backup, but judges no expectations.
+    replicarium_scenario::load_reader();
+    GuidePart { tasks: TASKS, draw, services: SERVICE_VIEWS }
+});
 
 pub(super) fn title(sheet: &Sheet) -> &'static str {
     match sheet {

@@ -1,0 +1,43 @@
+//! The run that an address of the simple view opens, and the part of the program that this needs.
+
+use std::sync::Arc;
+
+use replicarium_scenario::Scenario;
+use yew::prelude::*;
+
+use super::examples::EXAMPLES;
+use super::loading;
+use super::player::sheets::GUIDE;
+use super::saved_run::SavedRun;
+use crate::source::{self, STORIES, Source};
+
+pub(super) const WEBSITE_ROUTE: &str = "#/website";
+
+/// The run of a fragment, unless its part is still missing. `static/route.js` sends all other fragments to the lab.
+pub(super) fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Result<Source, String>> {
+    if let Some(bytes) = saved_run?.record().run() {
+        return STORIES.get().map(|_| Ok(Source::Saved(bytes)));
+    }
+    if fragment.starts_with("#/view/") {
+        return STORIES.get().map(|_| Ok(Source::Link(fragment.to_owned())));
+    }
+    if fragment == WEBSITE_ROUTE {
+        return GUIDE.get().map(|_| source::website());
+    }
+    let scenario = match fragment.strip_prefix("#/example/") {
+        Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
+        None => Ok(Arc::new(Scenario::free_play())),
+    };
+    Some(scenario.map(Source::of))
+}
+
+/// Downloads the part that [`source()`] lacks.
+pub(super) fn wait_for_source(fragment: &str, saved_run: &SavedRun, done: Callback<()>) -> Html {
+    if fragment == WEBSITE_ROUTE && saved_run.record().run().is_none() {
+        loading::wait_for(&GUIDE, done)
+    } else if STORIES.get().is_none() {
+        loading::wait_for(&STORIES, done)
+    } else {
+        loading::wait_for(&EXAMPLES, done)
+    }
+}
