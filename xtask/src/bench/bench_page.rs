@@ -34,10 +34,11 @@ pub fn bench(project: &Project) -> Result<bool> {
     let mut script = site_tests::lab_script(project, browser, "speed/main.mjs")?;
     let (status, _) = under("the page in a browser", || tee(&mut script, |line| figures.extend(figure(line))));
     let status = status?;
-    let mut first_click = command("node");
-    first_click.current_dir(project.root()).arg("xtask/first-click.mjs").arg(project.dist());
-    first_click.env("NPM_PACKAGES", node::folder()).env("CHROME_BINARY", &browser.chrome);
-    let (loaded, _) = under("the first click", || tee(&mut first_click, |line| figures.extend(figure(line))));
+    let mut simple_view = command("node");
+    simple_view.current_dir(project.root()).arg("xtask/bench-page.mjs").arg(project.dist());
+    simple_view.env("NPM_PACKAGES", node::folder()).env("CHROME_BINARY", &browser.chrome);
+    let (loaded, _) =
+        under("first visits and the simple view", || tee(&mut simple_view, |line| figures.extend(figure(line))));
     let is_complete = loaded?.success() && status.success();
     if figures.is_empty() {
         bail!("nothing was measured ({status})");
