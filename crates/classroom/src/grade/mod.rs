@@ -51,7 +51,7 @@ pub struct Arguments {
     /// Don't grade a submission that came after a miss or a practice try, on any variant.
     #[arg(long)]
     first_try: bool,
-    /// Don't grade a submission that doesn't record its tries, such as one from an earlier release.
+    /// Don't grade a submission that doesn't record its tries.
     #[arg(long)]
     require_tries: bool,
     /// Say only what happened in a run, without the goal. Give no advice, and explain answers only in lessons.
