@@ -29,10 +29,30 @@ async function hasLab(site) {
   try {
     const response = await fetch(site);
     // Some CDNs serve pages as plain text.
-    return LAB_TAG.test(await response.text()) && !response.headers.get("Content-Type")?.startsWith("text/plain");
+    return (await hasLabTag(response)) && !response.headers.get("Content-Type")?.startsWith("text/plain");
   } catch {
     return new URL(site).origin === location.origin || hasMarker(site);
   }
+}
+
+/**
+ * The tag is near the top, so the rest of the page is not downloaded.
+ *
+ * @param {Response} response
+ * @returns {Promise<boolean>}
+ */
+async function hasLabTag(response) {
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  let text = "";
+  while (reader && !LAB_TAG.test(text)) {
+    const { done, value } = await reader.read();
+    if (done) {
+      break;
+    }
+    text += value;
+  }
+  void reader?.cancel();
+  return LAB_TAG.test(text);
 }
 
 /**
