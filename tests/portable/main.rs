@@ -14,4 +14,5 @@ mod model;
 mod parallel;
 mod scenarios;
 mod search;
+mod wasm_memory;
 mod whole_cluster;

@@ -13,6 +13,8 @@ mod queue;
 mod random;
 mod shared_map;
 mod time;
+#[cfg(target_arch = "wasm32")]
+pub(crate) mod wasm_memory;
 
 pub use clock::{Clock, DRIFT_LIMIT_PPM};
 pub use content::Content;

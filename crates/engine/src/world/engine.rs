@@ -147,6 +147,8 @@ impl World {
 
     /// Runs the next item in the queue.
     pub fn step(&mut self) {
+        #[cfg(target_arch = "wasm32")]
+        crate::sim::wasm_memory::grow_ahead();
         let Some((at, due)) = self.queue.pop() else { return };
         self.now = self.now.max(at);
         self.log.set_cause(None);

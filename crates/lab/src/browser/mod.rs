@@ -7,7 +7,6 @@ pub(crate) mod embedding;
 pub(crate) mod files;
 pub(crate) mod folder;
 pub(crate) mod history;
-pub(crate) mod memory;
 pub(crate) mod saved_runs;
 pub(crate) mod shortcuts;
 pub(crate) mod slice;

@@ -4,7 +4,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_session::Session;
 
 use super::time_ahead;
-use crate::browser::{dom, memory};
+use crate::browser::dom;
 use crate::stage::snapshot::Snapshot;
 use crate::time::speed::{Pacer, REAL_TIME};
 use crate::time::throttle::{Due, UpdateThrottle};
@@ -114,7 +114,6 @@ impl FrameClock {
 
 /// Advances as far as the budget allows, and returns the milliseconds that it took.
 fn simulate(session: &mut Session, until: Time) -> f64 {
-    memory::grow_ahead();
     let began_ms = dom::now_ms();
     let mut step = STEP;
     let mut passed_ms = 0.0;
