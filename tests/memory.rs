@@ -7,10 +7,13 @@
 mod parallel;
 
 use std::sync::Arc;
+use std::time::Duration;
 
+use allocation_counter::AllocationInfo;
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{Content, Span};
 use replicarium::world::{Command, Placement, ReadFrom};
+use replicarium::{Cluster, Error, ServiceOptions};
 
 const PROTOCOLS: [&str; 5] = ["primary-replica", "chain", "raft", "quorum", "erasure"];
 
@@ -64,4 +67,34 @@ fn a_clone_shares_the_files_that_it_does_not_change() {
         let [few, many] = [1_200, 3_200].map(|files| bytes_of_changed_clone(&cluster(protocol, files), files));
         assert!(many - few < 20 * 2_000, "{protocol}: {few} bytes with 1,200 files, {many} with 3,200");
     });
+}
+
+/// The allocations of a job, while its cluster still exists.
+fn allocations(job: impl FnOnce(&mut Cluster) -> Result<(), Error>) -> AllocationInfo {
+    let mut cluster = Cluster::new(3).expect("it is sound");
+    allocation_counter::measure(|| job(&mut cluster).expect("nothing fails"))
+}
+
+/// Each file has a group of its own. Work on all groups for each write, or a saved world for each second, would show.
+#[test]
+fn ten_times_the_files_take_about_ten_times_the_memory() {
+    let write_all =
+        |files| allocations(|cluster| (0..files).try_for_each(|file| cluster.write(&format!("f{file}"), "x")));
+    let [few, many] = [100, 1_000].map(write_all);
+    assert!(many.bytes_max < 50_000_000, "{many:?}");
+    assert!(many.count_total < 20 * few.count_total, "{few:?} for 100 files, {many:?} for 1,000");
+}
+
+/// An instance remembers each call until its client gives up, and the saved worlds share these calls.
+#[test]
+fn ten_times_the_traffic_takes_about_ten_times_the_memory() {
+    let serve = |calls_per_second| {
+        allocations(|cluster| {
+            cluster.add_service("web", &ServiceOptions::new().unlimited_capacity())?;
+            cluster.set_traffic("web", calls_per_second)?;
+            cluster.advance(Duration::from_secs(5))
+        })
+    };
+    let [light, heavy] = [1_000, 10_000].map(serve);
+    assert!(heavy.bytes_max < 15 * light.bytes_max, "{light:?} for 1,000 calls per second, {heavy:?} for 10,000");
 }

@@ -95,7 +95,7 @@ impl Operation {
 
     /// The read that an instance made for a call.
     fn read(session: &Session, id: OperationId) -> Option<Self> {
-        session.events().about(Subject::Operation(id)).find_map(|event| match event.kind {
+        session.events().about(Subject::Operation(id)).rev().find_map(|event| match event.kind {
             EventKind::OperationStarted { kind, file, .. } => Some(Self { id, kind, file, is_via: false }),
             _ => None,
         })

@@ -140,7 +140,7 @@ impl Cluster {
 
     fn find_file(&self, name: &str) -> Result<FileId, Error> {
         let world = self.session.world();
-        let file = world.files().find(|file| world.file_name(*file) == name);
+        let file = world.written_file(name);
         if file.is_none() && world.describe_service(name).is_some() {
             let reason = format!(
                 "{name} is a service, and not a file; call it, or ask for its instances or its service verdict"

@@ -30,6 +30,10 @@ impl<Then> AfterSync<Then> {
 
     /// Defers an action until everything written so far is on disk.
     pub fn put_off(&mut self, then: Then) {
+        // A server has a queue for each of up to a thousand groups, and most hold one action at a time.
+        if self.put_off.capacity() == 0 {
+            self.put_off.reserve_exact(1);
+        }
         self.put_off.push_back((self.written_count, then));
     }
 

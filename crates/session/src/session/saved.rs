@@ -15,6 +15,9 @@ use super::observer::Observer;
 /// The initial spacing of saved worlds, in events or in time, whichever comes first. It bounds how much a seek has to
 /// replay.
 const INITIAL_DISTANCE: Distance = Distance { events: 8_000, span: Span::from_millis(1_000) };
+/// Each group makes a clone slower and larger. Time alone therefore justifies another saved world only after this many
+/// events per group.
+const EVENTS_PER_GROUP: usize = 16;
 /// The maximum number of saved worlds. A world of a few busy servers has about half a megabyte of unshared data. With
 /// this many, a seek in the longest run replays at most twice as much as in a short one.
 const WORLDS_LIMIT: usize = 128;
@@ -47,7 +50,9 @@ struct Distance {
 impl Distance {
     /// Whether the point given by `now` and `events` is at least this far from a saved world.
     fn is_reached(self, (from, saved): (Time, &Saved), now: Time, events: usize) -> bool {
-        events - saved.events >= self.events || now.since(from) >= self.span
+        let passed = events - saved.events;
+        passed >= self.events
+            || (now.since(from) >= self.span && passed >= EVENTS_PER_GROUP * saved.world.group_count())
     }
 }
 

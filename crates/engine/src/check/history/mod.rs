@@ -325,6 +325,10 @@ impl WriteHistory {
         self.files.iter().map(|(file, _)| *file)
     }
 
+    pub(crate) fn has_file(&self, file: FileId) -> bool {
+        self.files.get(&file).is_some()
+    }
+
     /// The acknowledged writes of a file that no other acknowledged write replaces. A client may expect to find them.
     #[must_use]
     pub fn frontier(&self, file: FileId) -> &[Revision] {

@@ -34,6 +34,7 @@ pub struct Times {
 /// Records durations. Clones share the histogram until it changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct TimeRecorder {
+    /// None while all durations are equal. A run can have thousands of recorders with one duration each.
     histogram: Option<Arc<Histogram<u32>>>,
     count: u64,
     total_us: u64,
@@ -44,18 +45,24 @@ pub(super) struct TimeRecorder {
 impl TimeRecorder {
     pub fn add(&mut self, span: Span) {
         let micros = span.as_micros();
+        if self.histogram.is_none() && self.count > 0 && micros != self.least_us {
+            self.histogram = self.histogram_of_equal_times().map(Arc::new);
+        }
         self.least_us = if self.count == 0 { micros } else { self.least_us.min(micros) };
         self.most_us = self.most_us.max(micros);
         self.count += 1;
         self.total_us = self.total_us.saturating_add(micros);
-        if self.histogram.is_none() {
-            self.histogram = Histogram::new(SIGNIFICANT_DIGITS).ok().map(Arc::new);
-        }
         if let Some(histogram) = &mut self.histogram {
             // The histogram resizes itself, so no value is out of range.
             let recorded = Arc::make_mut(histogram).record(micros);
             debug_assert!(recorded.is_ok(), "a histogram that resizes takes every time");
         }
+    }
+
+    fn histogram_of_equal_times(&self) -> Option<Histogram<u32>> {
+        let mut histogram = Histogram::new(SIGNIFICANT_DIGITS).ok()?;
+        histogram.record_n(self.least_us, u32::try_from(self.count).unwrap_or(u32::MAX)).ok()?;
+        Some(histogram)
     }
 
     pub fn longest(&self) -> Span {
@@ -98,6 +105,24 @@ mod tests {
         {
             assert!(found.as_micros().abs_diff(expected) * 100 <= expected, "{found:?} instead of {expected}");
         }
+    }
+
+    #[test]
+    fn equal_times_count_before_and_after_a_different_one() {
+        let mut recorder = TimeRecorder::default();
+        let [short, long] = [100, 200].map(Span::from_micros);
+        for _ in 0..9 {
+            recorder.add(long);
+        }
+        assert_eq!([recorder.times().median, recorder.times().p999], [long; 2]);
+        for _ in 0..8 {
+            recorder.add(short);
+        }
+        assert_eq!(recorder.times().median, long);
+        for _ in 0..2 {
+            recorder.add(short);
+        }
+        assert_eq!(recorder.times().median, short);
     }
 
     #[test]

@@ -19,7 +19,7 @@ use super::manager::{LeaseRequest, Manager};
 use super::note::CoordinatorNote;
 use super::placement::Placer;
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{GroupPlacement, Incarnation, Membership};
+use crate::replication::{Incarnation, Membership};
 use crate::sim::{GroupId, ServerId, Time};
 
 /// The leader's working state, all of which can be lost and rebuilt.
@@ -66,12 +66,16 @@ impl Controller {
         self.detection.suspects()
     }
 
+    pub(super) fn is_suspected(&self, server: ServerId) -> bool {
+        self.detection.suspected_since(server).is_some()
+    }
+
     pub(super) fn failure_timeout(&self, configuration: &Configuration, server: ServerId) -> Option<Range<Time>> {
         self.detection.timeout(server, configuration.policy.control.detector)
     }
 
     pub(super) fn repair_delay(&self, configuration: &Configuration, server: ServerId) -> Option<Range<Time>> {
-        let since = self.detection.suspected_since(server).filter(|_| has_ring_groups(configuration))?;
+        let since = self.detection.suspected_since(server).filter(|_| self.placer.has_ring_groups())?;
         Some(since..since + configuration.policy.control.repair_after)
     }
 
@@ -162,7 +166,7 @@ impl Controller {
 
     /// Gives up on servers that have been silent for too long, so that their copies are recreated elsewhere.
     fn give_up(&mut self, configuration: &Configuration, now: Time, out: &mut CoordinatorOut) {
-        if !has_ring_groups(configuration) {
+        if !self.placer.has_ring_groups() {
             return;
         }
         let mut is_any_late = false;
@@ -217,8 +221,4 @@ impl Controller {
         let detection = &self.detection;
         self.manager.on_decided(group, decided, |server| detection.knows(server));
     }
-}
-
-fn has_ring_groups(configuration: &Configuration) -> bool {
-    configuration.groups.values().any(|spec| matches!(spec.placement, GroupPlacement::Ring { .. }))
 }

@@ -6,6 +6,9 @@ use std::sync::Arc;
 use crate::replication::{Decisions, Membership, share_of_sum};
 use crate::sim::{GroupId, ServerId};
 
+/// A debug build compares the index with a rebuilt one. It rebuilds about this many groups per decision.
+const CHECKED_GROUPS: u64 = 32;
+
 /// Decisions, indexed by server. Most decisions change one group of many, so the index is updated incrementally.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct MembershipIndex {
@@ -53,7 +56,7 @@ impl MembershipIndex {
                 self.enter(group, after);
             }
         }
-        debug_assert!(earlier.number == 0 || *self == Self::new(later), "a changed group was not listed");
+        debug_assert!(!is_check_due(&earlier, later) || *self == Self::new(later), "a changed group was not listed");
     }
 
     fn enter(&mut self, group: GroupId, membership: &Membership) {
@@ -95,6 +98,12 @@ impl MembershipIndex {
     pub fn groups_of(&self, server: ServerId) -> impl Iterator<Item = GroupId> + '_ {
         self.by_server.get(&server).into_iter().flat_map(|entry| &entry.groups).copied()
     }
+}
+
+/// A missed change stays in the sums, so a later check still finds it.
+fn is_check_due(earlier: &Decisions, later: &Decisions) -> bool {
+    let interval = 1 + later.memberships.len() as u64 / CHECKED_GROUPS;
+    earlier.number > 0 && (interval == 1 || earlier.number / interval != later.number / interval)
 }
 
 #[cfg(test)]
@@ -146,5 +155,20 @@ mod tests {
         let first = decide(&Arc::default(), 0, membership(1, &[1, 2, 3], &[]));
         let second = decide(&first, 0, membership(2, &[1, 2], &[]));
         MembershipIndex::new(&first).follow(&second, []);
+    }
+
+    #[test]
+    #[should_panic(expected = "a changed group was not listed")]
+    #[cfg(debug_assertions)]
+    fn an_unlisted_change_among_many_groups_is_detected_even_if_its_group_changes_again() {
+        let add = |before, group: u16| decide(&before, group, membership(u64::from(group) + 1, &[1, 2, 3], &[]));
+        let mut decisions = (0..320).fold(Arc::default(), add);
+        let mut index = MembershipIndex::new(&decisions);
+        decisions = decide(&decisions, 7, membership(321, &[1, 2], &[]));
+        index.follow(&decisions, []);
+        for number in 322..332 {
+            decisions = decide(&decisions, 7, membership(number, &[1, 2, 3], &[]));
+            index.follow(&decisions, [GroupId(7)]);
+        }
     }
 }

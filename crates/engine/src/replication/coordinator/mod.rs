@@ -202,6 +202,11 @@ impl Coordinator {
         self.controller.iter().flat_map(Controller::suspects)
     }
 
+    /// Whether this node leads and suspects the server.
+    pub(crate) fn is_suspected(&self, server: ServerId) -> bool {
+        self.controller.as_ref().is_some_and(|controller| controller.is_suspected(server))
+    }
+
     /// From a server's last heartbeat until the detector expires. None unless this node leads and trusts the server.
     pub(crate) fn failure_timeout(&self, server: ServerId) -> Option<Range<Time>> {
         self.controller.as_ref()?.failure_timeout(&self.configuration, server)
@@ -220,7 +225,7 @@ impl Coordinator {
 
     /// Whether the group's election has waited in vain for a server that could win it.
     pub(crate) fn is_election_stalled(&self, group: GroupId) -> bool {
-        let is_suspected = |server| self.suspects().any(|suspect| suspect == server);
+        let is_suspected = |server| self.is_suspected(server);
         self.controller.as_ref().is_some_and(|controller| controller.manager().is_election_stalled(group, is_suspected))
     }
 
@@ -540,14 +545,13 @@ impl Coordinator {
             return;
         }
         Arc::make_mut(&mut self.published).follow(&decided, self.unpublished.keys().copied());
-        let suspects: BTreeSet<ServerId> = self.suspects().collect();
         for group in ready {
             self.unpublished.remove(&group);
             let Some(membership) = decided.memberships.get(&group) else { continue };
             if let Some(controller) = &mut self.controller {
                 controller.on_decided(group, membership);
             }
-            let members = membership.in_sync.union(&membership.joining).filter(|server| !suspects.contains(server));
+            let members = membership.in_sync.union(&membership.joining).filter(|server| !self.is_suspected(**server));
             for server in members {
                 out.send(*server, Some(group), new_membership(membership));
             }
@@ -621,7 +625,7 @@ impl Coordinator {
             let message = ClientMessage::UncheckedInstances { group, primary, members };
             return out.effects.push(CoordinatorEffect::Answer { client, message });
         }
-        let is_heard = |server: &ServerId| self.suspects().all(|suspect| suspect != *server);
+        let is_heard = |server: &ServerId| !self.is_suspected(*server);
         // If all are suspected, the fault may be in the coordinator's own links.
         if is_health_checked && members.iter().any(is_heard) {
             members.retain(is_heard);

@@ -41,7 +41,7 @@ impl ClusterState {
 
     /// Whether the coordinator suspects a server.
     pub fn is_suspected(&self, server: ServerId) -> bool {
-        self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == server))
+        self.coordinators.best_informed().is_some_and(|node| node.is_suspected(server))
     }
 
     pub fn is_draining(&self, server: ServerId) -> bool {

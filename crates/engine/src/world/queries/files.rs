@@ -52,6 +52,13 @@ impl World {
         self.requests.history().files()
     }
 
+    /// The one of [`Self::files`] that has this name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn written_file(&self, name: &str) -> Option<FileId> {
+        self.cluster.catalogue.find(name).filter(|file| self.requests.history().has_file(*file))
+    }
+
     /// The oldest operation on a file that has waited for a whole attempt, counted as 1 to 5 s, and a clause that says why.
     #[must_use]
     pub fn overdue(&self, file: FileId) -> Option<(OperationId, Statement)> {
@@ -200,6 +207,13 @@ impl World {
     #[must_use]
     pub fn group_of(&self, file: FileId) -> Option<GroupId> {
         self.cluster.catalogue.group(file)
+    }
+
+    /// The number of groups, including those of removed services.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn group_count(&self) -> usize {
+        self.cluster.catalogue.group_count()
     }
 
     /// The group that a file or a service of this name lives in, if there is one.

@@ -56,6 +56,9 @@ impl World {
     }
 
     pub(super) fn wake_all_groups(&mut self) {
+        if !self.may_have_quiet_groups() {
+            return;
+        }
         for group in self.cluster.catalogue.groups().map(|(group, _)| group).collect::<Vec<_>>() {
             self.wake(group);
         }

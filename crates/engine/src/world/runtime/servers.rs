@@ -6,17 +6,12 @@ use crate::event::EventKind;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{
     ClientMessage, ControlMessage, Incarnation, Input, Instance, InstanceEffect, ProtocolKind, ProtocolTimer, Startup,
-    share_of_sum,
 };
 use crate::sim::{GroupId, NodeId, OperationId, Purpose, ServerId, ZoneId};
 use crate::world::assessment::Assessor;
 use crate::world::engine::World;
 use crate::world::state::due::Due;
 use crate::world::state::server::Server;
-
-/// A heartbeat's summand for a group that the server has files of but has heard nothing about since it started. It
-/// matches no membership, so the coordinator sends an update.
-const UNKNOWN_MEMBERSHIP: u64 = 1;
 
 impl World {
     /// Connects and starts a new server in `zone`; `id` is the next one.
@@ -89,12 +84,8 @@ impl World {
         if self.cluster.settings.coordinators == 0 {
             return;
         }
-        let Some(server) = self.cluster.servers.get(id) else { return };
-        let number = |instance: &Instance| match instance.membership_number() {
-            0 if instance.has_managed_files() => UNKNOWN_MEMBERSHIP,
-            number => share_of_sum(number),
-        };
-        let memberships = server.instances().map(|(_, instance)| number(instance)).fold(0, u64::wrapping_add);
+        let Some(server) = self.cluster.servers.get_mut(id) else { return };
+        let memberships = server.membership_sum();
         let clock = server.clock.reading(self.now);
         let message = ControlMessage::Heartbeat { incarnation: server.incarnation(), memberships, clock };
         self.report(NodeId::Server(id), None, &message);

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::replication::{Answer, Incarnation};
-use crate::sim::{EventId, NodeId, OperationId, Span, Time};
+use crate::sim::{EventId, NodeId, OperationId, SharedMap, Span, Time};
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct HeldCall {
@@ -49,8 +49,8 @@ pub(crate) struct CallQueue {
     pub done_at: Time,
     /// The calls that wait for these reads.
     reading: BTreeMap<OperationId, HeldCall>,
-    /// The calls that may be resent.
-    known: BTreeMap<OperationId, KnownCall>,
+    /// The calls that may be resent. Heavy traffic leaves tens of thousands, so the clones of a world share them.
+    known: SharedMap<OperationId, KnownCall>,
     /// When it last received or answered a call.
     active_at: Time,
 }
@@ -62,7 +62,7 @@ impl CallQueue {
             calls: VecDeque::new(),
             done_at: Time::ZERO,
             reading: BTreeMap::new(),
-            known: BTreeMap::new(),
+            known: SharedMap::default(),
             active_at: Time::ZERO,
         }
     }
@@ -73,7 +73,7 @@ impl CallQueue {
     }
 
     pub fn knows(&self, call: OperationId) -> bool {
-        self.known.contains_key(&call)
+        self.known.get(&call).is_some()
     }
 
     /// Whether it holds no call, and has had none since this time.
@@ -83,8 +83,8 @@ impl CallQueue {
 
     pub fn admit(&mut self, now: Time, call: HeldCall, limits: QueueLimits) -> Admission {
         self.active_at = now;
-        while let Some(oldest) = self.known.first_entry().filter(|oldest| oldest.get().deadline < now) {
-            oldest.remove();
+        while let Some(expired) = self.oldest_expired(now) {
+            self.known.remove(&expired);
         }
         if let Some(known) = self.known.get(&call.operation) {
             return known.answer.clone().map_or(Admission::Held, Admission::Answer);
@@ -103,6 +103,11 @@ impl CallQueue {
         }
         self.done_at = now + limits.service_time;
         Admission::Begun
+    }
+
+    fn oldest_expired(&self, now: Time) -> Option<OperationId> {
+        let (operation, oldest) = self.known.iter().next()?;
+        (oldest.deadline < now).then_some(*operation)
     }
 
     /// A call whose answer would come too late would only delay the others.

@@ -178,6 +178,10 @@ impl Catalogue {
         (0..).map(GroupId).zip(&self.groups.specs)
     }
 
+    pub fn group_count(&self) -> usize {
+        self.groups.specs.len()
+    }
+
     /// Which protocol a group runs.
     pub fn protocol(&self, group: GroupId) -> Option<ProtocolKind> {
         self.spec(group).map(|spec| spec.protocol)

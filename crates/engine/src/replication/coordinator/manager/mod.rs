@@ -97,6 +97,8 @@ impl ManagedGroup {
 #[derive(Clone, Debug)]
 pub(super) struct Manager {
     groups: BTreeMap<GroupId, ManagedGroup>,
+    /// The groups with an election in progress, and those whose election has ended since the last tick.
+    recently_electing: BTreeSet<GroupId>,
     leases: Leases,
     /// The groups whose members may differ from their placement.
     plan_due: BTreeSet<GroupId>,
@@ -116,6 +118,7 @@ impl Manager {
         let group = |membership: &Arc<Membership>| ManagedGroup::new((**membership).clone());
         let mut manager = Self {
             groups: decided.iter().map(|(id, membership)| (*id, group(membership))).collect(),
+            recently_electing: BTreeSet::new(),
             leases: Leases::new(cluster.servers(), cluster.now + lease.unwrap_or(Span::ZERO)),
             plan_due: decided.keys().copied().collect(),
             drained: BTreeSet::new(),
@@ -175,12 +178,16 @@ impl Manager {
 
     /// Whether some group could elect a primary, but waits for a replica that may have more acknowledged updates.
     pub fn defers_failover(&self) -> bool {
-        self.groups.values().filter_map(|state| state.election.as_ref()).any(|election| election.is_deferred)
+        self.elections().any(|election| election.is_deferred)
+    }
+
+    fn elections(&self) -> impl Iterator<Item = &Election> {
+        self.recently_electing.iter().filter_map(|group| self.groups.get(group)?.election.as_ref())
     }
 
     /// The groups with an election in progress, ordered by id.
     pub fn electing(&self) -> impl Iterator<Item = GroupId> + '_ {
-        self.groups.iter().filter(|(_, state)| state.election.is_some()).map(|(group, _)| *group)
+        self.recently_electing.iter().copied().filter(|group| self.is_electing(*group))
     }
 
     /// The groups whose membership changed since the last call.
@@ -283,9 +290,8 @@ impl Manager {
         let is_due = (is_confirmed || broken(Mutation::LeaseUnconfirmed))
             && (is_up_to_date || broken(Mutation::LeaseOutdated))
             && (!is_replaced || broken(Mutation::LeaseReplaced));
-        let replaces = |state: &ManagedGroup| state.election.as_ref().is_some_and(|election| election.replaces(server));
         // A primary that is being replaced gets no renewal.
-        if is_due && !self.groups.values().any(replaces) && cluster.has(server) {
+        if is_due && !self.elections().any(|election| election.replaces(server)) && cluster.has(server) {
             self.leases.grant(server, cluster.now + lease);
             out.send(server, None, ControlMessage::Lease { clock });
         }

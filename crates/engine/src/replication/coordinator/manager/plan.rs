@@ -94,7 +94,8 @@ impl Manager {
             let counts = cluster.is_on_ring(**group) || cluster.now < state.repairing_until;
             counts && state.membership.in_sync.len() < cluster.in_sync_limit(**group)
         };
-        let memberships = self.groups.iter().filter(is_repaired).map(|(_, state)| &state.membership);
+        let growing = self.groups.iter().filter(|(_, state)| !state.membership.joining.is_empty());
+        let memberships = growing.filter(is_repaired).map(|(_, state)| &state.membership);
         memberships.filter(|membership| membership.primary.is_some()).map(|membership| membership.joining.len()).sum()
     }
 

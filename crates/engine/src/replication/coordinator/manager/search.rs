@@ -189,6 +189,7 @@ impl Manager {
         // A removal that never took effect has not made any server miss an update.
         state.membership.in_sync.extend(&state.in_effect);
         state.election = Some(Election::new(epoch, candidates, old_primary, cluster.now));
+        self.recently_electing.insert(group);
         out.note(Some(group), CoordinatorNote::ElectionStarted { epoch, only: candidates.only() });
         self.ask_for_promises(cluster, group, out);
         self.try_to_finish_election(cluster, group, out);
@@ -241,7 +242,8 @@ impl Manager {
 
     /// Continues all elections in progress.
     pub fn continue_elections(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
-        for group in self.electing().collect::<Vec<_>>() {
+        self.recently_electing = self.electing().collect();
+        for group in self.recently_electing.clone() {
             if self.awaits_silent_instance(cluster, group) {
                 self.start_election(cluster, group, Candidates::InSync, out);
             } else {
@@ -316,6 +318,13 @@ impl Manager {
         // Wait even if there is only one candidate, since a server that reports its log position may stay in sync.
         let is_awaited = |server: &ServerId| (eligible(server) || is_in_sync(server)) && cluster.is_heard(*server);
         let all_promised = cluster.servers().filter(is_awaited).all(|server| election.has_promised(server));
+        // Every promise leads here, so all but the last return before the work that grows with the number of servers.
+        if !all_promised && !waited {
+            if let Some(election) = self.groups.get_mut(&group).and_then(|state| state.election.as_mut()) {
+                election.is_deferred = false;
+            }
+            return;
+        }
         let counts = |(server, _): &(ServerId, Position)| eligible(server) && cluster.is_heard(*server);
         let promised: Vec<(ServerId, Position)> = election.promised().filter(counts).collect();
         let acks = cluster.acks(group);

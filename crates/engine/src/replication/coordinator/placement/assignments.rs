@@ -48,6 +48,10 @@ impl Assignments {
         &self.ring
     }
 
+    pub fn has_ring_groups(&self) -> bool {
+        !self.of_groups.is_empty()
+    }
+
     /// The groups that are not placed by the ring, in the order of their ids.
     pub fn elsewhere(&self) -> impl Iterator<Item = GroupId> + '_ {
         self.elsewhere.iter().copied()

@@ -47,6 +47,10 @@ impl Placer {
         self.given_up.remove(&server)
     }
 
+    pub fn has_ring_groups(&self) -> bool {
+        self.assignments.has_ring_groups()
+    }
+
     /// The servers that the ring assigns to the group, in ring order.
     pub fn on_ring(&self, group: GroupId) -> &[ServerId] {
         self.assignments.of_group(group)

@@ -2,6 +2,9 @@
 
 use super::PrimaryReplica;
 
+/// A primary with more peers checks them at each tick, and not after each of their messages.
+const ALWAYS_CHECKED_PEERS: usize = 32;
+
 impl PrimaryReplica {
     /// Panics if this server's state is inconsistent.
     pub(super) fn assert_invariants(&self) {
@@ -18,7 +21,15 @@ impl PrimaryReplica {
         let indices = || leadership.in_flight.iter().map(|in_flight| in_flight.update.position.index);
         assert!(indices().is_sorted_by(|one, next| one < next), "updates in flight are in log order");
         assert!(indices().all(|index| index <= last_index), "updates in flight are in the log");
-        for (server, peer) in &leadership.peers {
+        if leadership.peers.len() <= ALWAYS_CHECKED_PEERS {
+            self.assert_peer_invariants();
+        }
+    }
+
+    pub(super) fn assert_peer_invariants(&self) {
+        let me = self.identity.server;
+        let last_index = self.store.last().index;
+        for (server, peer) in self.leadership.iter().flat_map(|leadership| &leadership.peers) {
             assert!(*server != me && self.membership.has(*server), "a primary's peers are the other members");
             assert!(peer.matched_index <= last_index, "no ack is beyond the primary's log");
             assert!(peer.counted_index <= last_index, "no counted ack is beyond the primary's log");

@@ -380,6 +380,9 @@ impl Protocol for PrimaryReplica {
     }
 
     fn on_tick(&mut self, now: Time, out: &mut RecordOut) {
+        if cfg!(debug_assertions) {
+            self.assert_peer_invariants();
+        }
         if self.leadership.is_none() && self.membership.primary == Some(self.identity.server) {
             // Deposed by an epoch that never began: the coordinator node that started the election has forgotten it.
             out.report(MemberReport::Refused { current: self.epoch });

@@ -1,7 +1,5 @@
 //! The writes that count as on disk although they are not synced yet.
 
-use std::sync::Arc;
-
 use super::Server;
 use crate::sim::GroupId;
 
@@ -25,7 +23,7 @@ impl Server {
     pub fn apply_written(&mut self, is_cached: bool) -> Vec<GroupId> {
         let mut groups: Vec<GroupId> = self.unsynced.drain(..).collect();
         for group in &groups {
-            match self.instances.get_mut(group).map(Arc::make_mut) {
+            match self.instances.get_mut(*group) {
                 Some(instance) if is_cached => instance.cache_one(),
                 Some(instance) => instance.sync_one(),
                 None => {}
@@ -44,9 +42,7 @@ impl Server {
         }
         self.cache = Cache { is_dirty: false, is_buffered: false, generation: self.cache.generation + 1 };
         self.disk.crash();
-        for instance in self.instances.values_mut().map(Arc::make_mut) {
-            instance.empty_cache(is_flushed);
-        }
+        self.instances.change_all(|instance| instance.empty_cache(is_flushed));
         true
     }
 
@@ -57,9 +53,7 @@ impl Server {
 
     /// The writes in the process go to the page cache, or else are lost. Returns whether there were any.
     pub fn empty_buffer(&mut self, is_written_out: bool) -> bool {
-        for instance in self.instances.values_mut().map(Arc::make_mut) {
-            instance.empty_buffer(is_written_out);
-        }
+        self.instances.change_all(|instance| instance.empty_buffer(is_written_out));
         core::mem::take(&mut self.cache.is_buffered)
     }
 

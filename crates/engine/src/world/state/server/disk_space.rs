@@ -7,7 +7,7 @@ use crate::sim::{Content, GroupId};
 impl Server {
     /// Whether its capacity allows so many more bytes.
     pub fn has_room_for(&self, size_bytes: u64) -> bool {
-        let used = || self.instances.values().map(|instance| instance.held_bytes()).sum::<u64>();
+        let used = || self.instances.iter().map(|(_, instance)| instance.held_bytes()).sum::<u64>();
         self.capacity_bytes.is_none_or(|capacity| used().saturating_add(size_bytes) <= capacity)
     }
 
@@ -22,7 +22,7 @@ impl Server {
         }
         let Some(capacity) = self.capacity_bytes else { return false };
         let others =
-            self.instances.iter().filter(|(other, _)| **other != group).map(|(_, instance)| instance.held_bytes());
+            self.instances.iter().filter(|(other, _)| *other != group).map(|(_, instance)| instance.held_bytes());
         let instance = self.instance(group);
         let before = instance.map_or(0, Instance::held_bytes);
         let after = bytes_after(instance, packet).unwrap_or(before);

@@ -2,11 +2,11 @@
 
 mod cache;
 mod disk_space;
+mod instances;
 
-use core::ops::Bound;
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::Arc;
 
+use self::instances::Instances;
 use super::due::Due;
 use crate::replication::{Incarnation, Instance, Packet, Policy, ProtocolKind};
 use crate::sim::{Clock, Disk, DiskCondition, GroupId, Span, Stream, Time, ZoneId};
@@ -24,8 +24,7 @@ pub(crate) struct Server {
     capacity_bytes: Option<u64>,
     /// The groups of the records that were written and not yet synced, oldest first.
     unsynced: VecDeque<GroupId>,
-    /// The clones of a world share an instance until it changes.
-    instances: BTreeMap<GroupId, Arc<Instance>>,
+    instances: Instances,
     /// When it finishes the work that it has accepted.
     busy_until: Time,
     /// What came due while it was paused.
@@ -48,7 +47,7 @@ impl Server {
             cache: cache::Cache::default(),
             capacity_bytes: settings.capacity_bytes,
             unsynced: VecDeque::new(),
-            instances: BTreeMap::new(),
+            instances: Instances::default(),
             busy_until: Time::ZERO,
             deferred: Vec::new(),
             is_given_up: false,
@@ -125,7 +124,7 @@ impl Server {
     pub fn wipe(&mut self) {
         self.lose_memory();
         self.empty_cache(false);
-        self.instances.clear();
+        self.instances = Instances::default();
         self.incarnation.disk += 1;
     }
 
@@ -134,9 +133,7 @@ impl Server {
         self.unsynced.clear();
         self.deferred.clear();
         self.busy_until = Time::ZERO;
-        for instance in self.instances.values_mut().map(Arc::make_mut) {
-            instance.crash();
-        }
+        self.instances.change_all(Instance::crash);
     }
 
     pub fn pause(&mut self) {
@@ -173,43 +170,45 @@ impl Server {
 
     /// Its protocol instance for a group.
     pub fn instance(&self, group: GroupId) -> Option<&Instance> {
-        self.instances.get(&group).map(Arc::as_ref)
+        self.instances.get(group)
     }
 
     pub fn instance_mut(&mut self, group: GroupId) -> Option<&mut Instance> {
-        self.instances.get_mut(&group).map(Arc::make_mut)
+        self.instances.get_mut(group)
     }
 
     /// Its protocol instance for a group, created if needed.
     pub fn instance_or_new(&mut self, group: GroupId, kind: ProtocolKind) -> &mut Instance {
-        Arc::make_mut(self.instances.entry(group).or_insert_with(|| Arc::new(kind.instance())))
+        self.instances.get_or_new(group, kind)
     }
 
     /// All its instances, ordered by group.
     pub fn instances(&self) -> impl Iterator<Item = (GroupId, &Instance)> {
-        self.instances.iter().map(|(group, instance)| (*group, &**instance))
+        self.instances.iter()
+    }
+
+    /// The sum by which the coordinator sees whether the server has its latest memberships.
+    pub fn membership_sum(&mut self) -> u64 {
+        self.instances.membership_sum()
     }
 
     /// The next group after `group` for which it has an instance, or the first for `None`.
     pub fn group_after(&self, group: Option<GroupId>) -> Option<GroupId> {
-        let from = group.map_or(Bound::Unbounded, Bound::Excluded);
-        self.instances.range((from, Bound::Unbounded)).next().map(|(group, _)| *group)
+        self.instances.group_after(group)
     }
 
     /// Drops its instance for a group.
     pub fn leave(&mut self, group: GroupId) {
-        self.instances.remove(&group);
+        self.instances.remove(group);
     }
 
     pub fn set_policy(&mut self, policy: &Policy) {
-        for instance in self.instances.values_mut().map(Arc::make_mut) {
-            instance.set_policy(policy);
-        }
+        self.instances.change_all(|instance| instance.set_policy(policy));
     }
 
     /// The bytes of files on its disk.
     pub fn used_bytes(&self) -> u64 {
-        self.instances.values().map(|instance| instance.bytes_on_disk()).sum()
+        self.instances.iter().map(|(_, instance)| instance.bytes_on_disk()).sum()
     }
 
     pub fn disk_condition(&self) -> DiskCondition {
