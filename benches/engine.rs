@@ -63,18 +63,18 @@ fn a_second_of_a_thousand_servers(bencher: Bencher<'_, '_>) {
 
 /// Writes so many files one after the other, with the defaults of `Cluster`.
 #[divan::bench(args = [100, 1_000], sample_count = 5, sample_size = 1)]
-fn adjustable_files(files: usize) -> Result<(), replicarium::Error> {
-    let mut cluster = replicarium::Cluster::new(3)?;
-    (0..files).try_for_each(|file| cluster.write(&file.to_string(), "hello"))
+fn adjustable_files(files: u32) {
+    work::headless::write_files(files).expect("the files are written");
 }
 
 /// A virtual minute of calls to two instances that read a file. The goal for ten times the calls is 12 times the time.
 #[divan::bench(args = [100, 1_000], sample_count = 5, sample_size = 1)]
-fn a_minute_of_calls(calls_per_second: u32) -> Result<(), replicarium::Error> {
-    let mut cluster = replicarium::Cluster::new(3)?;
-    cluster.write("notes.txt", "Meet at 7")?;
-    let options = replicarium::ServiceOptions::new().instances(2).mode("active-active").reads("notes.txt");
-    cluster.add_service("web", &options.capacity(calls_per_second))?;
-    cluster.set_traffic("web", calls_per_second)?;
-    cluster.advance(std::time::Duration::from_secs(60))
+fn a_minute_of_calls(calls_per_second: u32) {
+    work::headless::a_minute_of_calls(calls_per_second).expect("the minute passes");
+}
+
+/// The verdicts of ten services on so many servers.
+#[divan::bench(args = [10, 100], sample_count = 5, sample_size = 1)]
+fn service_verdicts(servers: usize) {
+    work::headless::service_verdicts(servers).expect("each service has a verdict");
 }

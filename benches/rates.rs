@@ -1,8 +1,11 @@
 //! Prints one rate per line, on any target. `cargo xtask bench` runs this natively and in Node, and compares the two.
+//!
+//! With `--against`, it also compiles this folder for an earlier commit.
 
 mod work;
 
 use wasm_bindgen_test::wasm_bindgen_test;
+use work::headless;
 
 /// The wall-clock time in seconds.
 #[cfg(target_arch = "wasm32")]
@@ -36,6 +39,32 @@ fn headless_test() -> Result<(), replicarium::Error> {
     cluster.expect_read("notes.txt", "Meet at 5")
 }
 
+/// The seconds that a job takes.
+fn timed(job: impl FnOnce() -> Result<(), replicarium::Error>) -> f64 {
+    let begun = seconds();
+    job().expect("the job succeeds");
+    seconds() - begun
+}
+
+/// This must run first. Wasm memory never shrinks, so only the first large job pays for growing it.
+fn first_job_rate() {
+    // Growing the memory makes Node collect garbage, which takes longer with the objects of a real test program.
+    #[cfg(target_arch = "wasm32")]
+    let _objects = js_sys::JSON::parse(&format!("[{}{{}}]", "{},".repeat(200_000)));
+    let took = timed(|| headless::a_minute_of_calls(1_000));
+    print_line(&format!("rate: Cluster, traffic, first job of its process = {:.0} calls/s", 60_000.0 / took));
+}
+
+fn headless_rates() {
+    let took = best(2, || timed(|| headless::a_minute_of_calls(1_000)));
+    print_line(&format!("rate: Cluster, traffic = {:.0} calls/s", 60_000.0 / took));
+    let took = best(2, || timed(|| headless::write_files(1_000)));
+    print_line(&format!("rate: Cluster, 1000 files written singly = {:.0} files/s", 1_000.0 / took));
+    let took = best(2, || timed(|| headless::service_verdicts(100)));
+    let rate = f64::from(headless::SERVICES) / took;
+    print_line(&format!("rate: Cluster, service verdicts, 100 servers = {rate:.1} verdicts/s"));
+}
+
 #[wasm_bindgen_test(unsupported = test)]
 fn rates() {
     // Under callgrind, which counts instructions, one short round of one load is enough.
@@ -44,6 +73,10 @@ fn rates() {
     if let (Some(events), Some(servers)) = (only, number("REPLICARIUM_RING_SERVERS")) {
         work::ring_load(u16::try_from(servers).unwrap_or(u16::MAX), u64::from(events));
         return;
+    }
+    if only.is_none() {
+        first_job_rate();
+        headless_rates();
     }
     let events = only.unwrap_or(2_000_000);
     let took = best(if only.is_some() { 1 } else { 5 }, || {

@@ -1,5 +1,7 @@
 //! The workloads, shared by the native and the Wasm benchmarks.
 
+pub mod headless;
+
 use replicarium::check::{Checker, Meter};
 use replicarium::client::{Arrivals, ClientSettings, Popularity, Size, Workload};
 use replicarium::replication::ProtocolKind;

@@ -166,6 +166,9 @@ enum Task {
         /// Measure the durability sampler instead, natively and as Wasm in Node, beside plain sampling.
         #[arg(long, conflicts_with_all = ["page", "search"])]
         durability: bool,
+        /// Compare the working tree's rates with those of this commit, which may be a branch or a tag.
+        #[arg(long, value_name = "COMMIT", conflicts_with_all = ["page", "search", "durability"])]
+        against: Option<String>,
     },
     /// Check format, lints, types, docs and licences. The lints need one particular version of Rust.
     Check {
@@ -254,6 +257,7 @@ fn run(task: Task) -> Result<ExitCode> {
             wasm_tests::student(&project, &ready, chrome)?
         }
         Task::Fuzz { filter, seconds } => fuzz::fuzz(&project, &filter, seconds)?,
+        Task::Bench { against: Some(commit), .. } => bench::against::compare(&project, &commit).map(|()| true)?,
         Task::Bench { search: true, .. } => bench::search(&project)?,
         Task::Bench { durability: true, .. } => bench::durability(&project)?,
         Task::Bench { page: false, .. } => bench::bench(&project)?,

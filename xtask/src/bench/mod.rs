@@ -1,11 +1,13 @@
 //! The benchmarks: native and Node rates side by side, and instruction counts, which are repeatable.
 
+pub mod against;
 pub mod bench_page;
+mod export;
+mod rates;
 
-use std::process::Command;
+use anyhow::{Context as _, Result};
 
-use anyhow::{Context as _, Result, bail};
-
+use crate::bench::rates::Rate;
 use crate::project::Project;
 use crate::setup::{self, Need};
 use crate::system::headings::under;
@@ -13,8 +15,6 @@ use crate::system::process::{command, find, tee};
 use crate::test::native;
 use crate::test::wasm_tests::wasm;
 
-/// The prefix of a line with a rate.
-const MARK: &str = "rate: ";
 /// The event counts of two callgrind runs. Their difference excludes the startup cost.
 const COUNTED_EVENTS: [u64; 2] = [50_000, 150_000];
 
@@ -22,19 +22,11 @@ const COUNTED_EVENTS: [u64; 2] = [50_000, 150_000];
 /// load.
 const COUNTED_RINGS: ([u16; 2], u64) = ([5, 1_000], 400_000);
 
-/// One measured rate.
-#[derive(Debug, PartialEq)]
-struct Rate {
-    name: String,
-    per_second: f64,
-    unit: String,
-}
-
 /// Measures natively and in Node, and prints both with their ratio.
 pub fn bench(project: &Project) -> Result<bool> {
     let ready = setup::setup(project, &[Need::TestRunner])?;
-    let (natively, _) = under("natively", || rates(rates_of(&mut native::cargo_test(project))));
-    let (in_node, _) = under("Wasm in Node", || rates(rates_of(&mut wasm(project, &ready))));
+    let (natively, _) = under("natively", || rates::measure(&mut native::cargo_test(project)));
+    let (in_node, _) = under("Wasm in Node", || rates::measure(&mut wasm(project, &ready)));
     let natively = natively?;
     let in_node = in_node?;
     println!();
@@ -44,7 +36,7 @@ pub fn bench(project: &Project) -> Result<bool> {
         let Rate { name, per_second, unit } = rate;
         println!("{name:<44} {per_second:>12.1} natively {:>12.1} in Node {share:>5.0} % {unit}", other.per_second);
     }
-    println!("the machine is shared: compare the two of one run, not one run with another");
+    println!("the machine is shared: compare the two of one run, or use --against to compare two commits");
     if find("valgrind").is_some() {
         let (counted, _) = under("instructions", || instructions_per_event(project));
         println!("{:.0} instructions per event (callgrind, native, steady load)", counted?);
@@ -90,36 +82,6 @@ pub fn durability(project: &Project) -> Result<bool> {
     Ok(true)
 }
 
-fn rates_of(cargo: &mut Command) -> &mut Command {
-    cargo.args([
-        "--profile",
-        "release-fast",
-        "--package",
-        "replicarium",
-        "--no-default-features",
-        "--bench",
-        "rates",
-        "--",
-        "--nocapture",
-    ])
-}
-
-fn rates(cargo: &mut Command) -> Result<Vec<Rate>> {
-    let mut rates = Vec::new();
-    let status = tee(cargo, |line| rates.extend(rate(line)))?;
-    if !status.success() || rates.is_empty() {
-        bail!("the benchmark did not end well ({status})");
-    }
-    Ok(rates)
-}
-
-/// The rate in a line such as `rate: steady load = 12 events/s`.
-fn rate(line: &str) -> Option<Rate> {
-    let (name, value) = line.split_once(MARK)?.1.trim_end().split_once(" = ")?;
-    let (number, unit) = value.split_once(' ')?;
-    Some(Rate { name: name.to_owned(), per_second: number.parse().ok()?, unit: unit.to_owned() })
-}
-
 fn instructions_per_event(project: &Project) -> Result<f64> {
     let counts = COUNTED_EVENTS.map(|events| instructions(project, events, None));
     let [fewer, more] = counts;
@@ -133,8 +95,9 @@ fn instructions(project: &Project, events: u64, ring_servers: Option<u16>) -> Re
     let host = host_triple().context("rustc does not tell its host")?;
     let runner = format!("CARGO_TARGET_{}_RUNNER", host.to_uppercase().replace('-', "_"));
     let mut cargo = native::cargo_test(project);
-    rates_of(&mut cargo)
-        .arg("--test-threads=1")
+    cargo
+        .args(rates::PROGRAM)
+        .args(["--", "--nocapture", "--test-threads=1"])
         .env(runner, "valgrind --tool=callgrind --callgrind-out-file=/dev/null")
         .env("REPLICARIUM_EVENTS", events.to_string());
     if let Some(servers) = ring_servers {
@@ -149,18 +112,4 @@ fn instructions(project: &Project, events: u64, ring_servers: Option<u16>) -> Re
 pub fn host_triple() -> Option<String> {
     let text = crate::system::process::output(command("rustc").arg("-vV"))?;
     text.lines().find_map(|line| line.strip_prefix("host: ")).map(str::to_owned)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_rate_is_read_from_its_line() {
-        let read = rate("    rate: steady load, 5 servers = 5472295 events/s\n");
-        let expected =
-            Rate { name: "steady load, 5 servers".to_owned(), per_second: 5_472_295.0, unit: "events/s".to_owned() };
-        assert_eq!(read, Some(expected));
-        assert_eq!(rate("test rates ... ok"), None);
-    }
 }
