@@ -1,5 +1,6 @@
 //! `package`: the built site as a package for learning platforms.
 
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -63,6 +64,89 @@ fn a_lesson_is_packed_with_only_its_own_challenge() {
     assert_eq!(fs::read(&path).expect("it is there"), first);
     replicarium(&["package", &site, "lose-an-ok", "--assessment", "--to", &to]);
     assert!(contents(&path)[0].1.contains("?scorm=1.2&amp;feedback=assessment") && !files[0].1.contains("feedback"));
+}
+
+/// The files that every package needs.
+const LAB_FILES: [&str; 5] = [
+    "embed/outside.html",
+    "playground_bg.wasm",
+    "split_editor.wasm",
+    "workshop/interpreter.js",
+    "workshop/lib/quickjs-emscripten-core/index.js",
+];
+/// Some files of the other pages.
+const OTHER_FILES: [&str; 6] = [
+    "article.html",
+    "exercises/workshop/own-protocol.toml",
+    "figure/figure.js",
+    "manual/index.html",
+    "nines/nines.js",
+    "workshop/lib/codemirror-view/index.js",
+];
+
+fn site_with_pages(name: &str) -> PathBuf {
+    let site = site(name);
+    for path in LAB_FILES.iter().chain(&OTHER_FILES).map(|path| site.join(path)) {
+        fs::create_dir_all(path.parent().expect("it is in a folder")).expect("a folder can be made");
+        fs::write(path, "x").expect("it can be written");
+    }
+    fs::write(site.join("index.html"), "<html lang=\"en\"><head></head>").expect("it can be written");
+    site
+}
+
+#[test]
+fn a_package_has_the_other_pages_only_if_an_exercise_leads_there() {
+    let site = site_with_pages("package-pages");
+    let to = site.with_extension("zip");
+    let has_other_pages = |exercise: &str| {
+        let ended = replicarium(&["package", site.to_str().unwrap(), exercise, "--to", to.to_str().unwrap()]);
+        assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
+        let files: BTreeMap<String, String> = contents(&to).into_iter().collect();
+        assert!(LAB_FILES.iter().all(|path| files.contains_key(*path)), "{exercise}");
+        let is_whole = !files["index.html"].contains(".site-header");
+        assert_eq!(OTHER_FILES.map(|path| files.contains_key(path)), [is_whole; 6], "{exercise}");
+        assert!(is_whole || files["figure/index.html"].contains("Not part of this assignment"));
+        is_whole
+    };
+    assert!(!has_other_pages("waiting-for-some"));
+    assert!(has_other_pages("how-many-nines"));
+    assert!(has_other_pages("failover"));
+    // Only the npm package has the interpreter that a workshop task needs.
+    if crate::is_npm() {
+        assert!(has_other_pages("survive-a-restart"));
+    }
+}
+
+#[test]
+fn the_site_of_an_earlier_release_is_packed_whole() {
+    let site = site_with_pages("package-earlier");
+    fs::remove_file(site.join("embed/outside.html")).unwrap();
+    let to = site.with_extension("zip");
+    replicarium(&["package", site.to_str().unwrap(), "waiting-for-some", "--to", to.to_str().unwrap()]);
+    let files: BTreeMap<String, String> = contents(&to).into_iter().collect();
+    assert!(OTHER_FILES.iter().all(|path| files.contains_key(*path)));
+}
+
+#[test]
+fn a_package_has_the_built_in_exercises_that_its_texts_link_to() {
+    let site = site_with_pages("package-links");
+    let to = site.with_extension("zip");
+    let folder = scratch("package-links-course");
+    fs::create_dir_all(&folder).unwrap();
+    let challenge = include_str!("../../exercises/lose-an-ok.toml");
+    let links = "\ntext = \"\"\"\nSee [this](#/course/how-many-nines) and [that](#/course/unlisted).\n";
+    fs::write(folder.join("own.toml"), challenge.replacen("\ntext = \"\"\"\n", links, 1)).unwrap();
+    fs::write(folder.join("course.toml"), "version = 1\ntitle = \"Own\"\nexercises = [\"own\"]\n").unwrap();
+    // A course offers no challenge that it doesn't list.
+    for (assigned, has_challenge) in [(folder.join("own.toml"), true), (folder, false)] {
+        let [site, assigned, target] = [&site, &assigned, &to].map(|path| path.to_str().unwrap());
+        let ended = replicarium(&["package", site, assigned, "--no-lint", "--to", target]);
+        assert!(ended.out.contains("1 exercise"), "{}", ended.err);
+        assert!(ended.err.contains(r#""own" links to "unlisted", which is not in the package"#), "{}", ended.err);
+        let files: BTreeMap<String, String> = contents(&to).into_iter().collect();
+        assert!(files.contains_key("exercises/how-many-nines.toml") && files.contains_key("nines/nines.js"));
+        assert_eq!(files.contains_key("exercises/eight-nines.toml"), has_challenge);
+    }
 }
 
 #[test]

@@ -197,6 +197,28 @@ test("Forma: no link in a new tab leads to an exercise", async () => {
   await context.close();
 });
 
+test("Forma: the package of one lesson offers no way to the pages that it leaves out", async () => {
+  const { server, open } = await forma("lesson");
+  assert.deepEqual(Object.keys(server.files).filter((path) => /^(manual|figure)\//.test(path)), ["figure/index.html"]);
+  const { context, page, find } = await open("a");
+  await find("course-map").click();
+  await find(`lesson-${LESSON}`).waitFor();
+  assert.ok(await find("write-exercise").isHidden());
+  await find("course-leave").click();
+  await find("share").click();
+  await find("share-file").waitFor();
+  assert.deepEqual(await page.locator(".sharing :is(textarea, [data-testid^=demo-]):visible").evaluateAll((all) => all.map(({ id }) => id)), ["link"]);
+
+  const lab = await context.newPage();
+  await lab.goto(await find("share-link").inputValue());
+  await within(lab)("share").waitFor();
+  assert.equal(await lab.locator("a:visible").count(), 0);
+  await lab.evaluate(() => { location.hash = "#/website"; });
+  await lab.getByRole("heading", { name: "Not part of this assignment" }).waitFor();
+  assert.deepEqual(server.missing, []);
+  await context.close();
+});
+
 test("Forma: a student's own file rescues work after a logout, and another student's is refused", async () => {
   const { server, open, score } = await forma("lesson", { a: {}, b: {} });
   const loggedOut = await open("a");

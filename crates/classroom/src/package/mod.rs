@@ -1,6 +1,7 @@
 //! `replicarium package`: a lesson, a challenge or the whole course as a SCORM package.
 
 mod manifest;
+mod reach;
 mod revision;
 
 use std::io::{Cursor, Write as _};
@@ -83,6 +84,8 @@ pub fn package(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         (None, [only]) if own_course.is_none() => &only.title,
         (None, _) => &course.title,
     };
+    reach::add_linked_exercises(host, &catalog, &mut site)?;
+    reach::remove_unreachable_pages(&mut site);
     revision::mark(&mut site);
     let manifest =
         manifest::manifest(arguments.scorm, title, arguments.assessment, site.files().map(|(path, _)| path))?;

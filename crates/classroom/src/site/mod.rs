@@ -18,6 +18,8 @@ const REQUIRED: [&str; 3] = ["index.html", MAP, "embed/scorm.html"];
 /// The course map.
 pub const MAP: &str = "exercises/course.toml";
 const WORKSHOP_PAGE: &str = "workshop/index.html";
+/// How the main page begins in the site of one course.
+const COURSE_TAG: &str = "<html data-course ";
 /// The workshop's page needs at least one task, and this one leaves the design to the visitor.
 const OPEN_TASK: &str = "own-protocol";
 
@@ -51,6 +53,10 @@ impl Site {
         self.0.insert(path.to_owned(), text.into_bytes());
     }
 
+    pub fn remove(&mut self, is_unwanted: impl Fn(&str) -> bool) {
+        self.0.retain(|path, _| !is_unwanted(path));
+    }
+
     /// Removes the service worker, and the version with which the page would ask for it.
     pub fn remove_service_worker(&mut self) {
         self.0.remove("offline.js");
@@ -61,7 +67,20 @@ impl Site {
         }
     }
 
-    fn has_exercise(&self, id: &str) -> bool {
+    pub fn is_of_one_course(&self) -> bool {
+        self.file("index.html").is_some_and(|page| String::from_utf8_lossy(page).contains(COURSE_TAG))
+    }
+
+    /// The file name and the text of each exercise that the course's page can open.
+    pub fn exercises(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.files().filter(|(path, _)| *path != MAP).filter_map(|(path, bytes)| {
+            let name = path.strip_prefix("exercises/").filter(|name| !name.contains('/'))?;
+            name.strip_suffix(".toml")?;
+            Some((name, str::from_utf8(bytes).ok()?))
+        })
+    }
+
+    pub fn has_exercise(&self, id: &str) -> bool {
         self.0.contains_key(&exercise_path(id))
     }
 
@@ -90,7 +109,7 @@ impl Site {
     /// Makes this the site of one course, and returns its map.
     pub fn assign_course(&mut self, outline: &Outline, exercises: &[Exercise]) -> Result<Course> {
         self.replace_exercises(student_copies(exercises)?, outline.published(exercises)?);
-        self.edit("index.html", |page| page.replacen("<html ", "<html data-course ", 1));
+        self.edit("index.html", |page| page.replacen("<html ", COURSE_TAG, 1));
         Ok(outline.course(exercises)?)
     }
 
@@ -123,7 +142,7 @@ fn student_copies(exercises: &[Exercise]) -> Result<BTreeMap<String, Vec<u8>>> {
     exercises.iter().map(|one| Ok((exercise_path(&one.id), one.student_copy()?.into_bytes()))).collect()
 }
 
-fn exercise_path(id: &str) -> String {
+pub fn exercise_path(id: &str) -> String {
     format!("exercises/{id}.toml")
 }
 
