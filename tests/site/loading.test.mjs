@@ -74,8 +74,9 @@ for (const [name, open] of [
 }
 
 test("each page has its heading and a progress bar before its program arrives", async () => {
+  const stall = (_request, response) => response.flushHeaders();
   const programs = readdirSync(dist, { recursive: true }).filter((name) => name.endsWith("_bg.wasm"));
-  const site = await serve({ ...Object.fromEntries(programs.map((name) => [`/${name}`, (_request, _response) => {}])), "/": files });
+  const site = await serve({ ...Object.fromEntries(programs.map((name) => [`/${name}`, stall])), "/": files });
   for (const [address, heading] of [["#/website", /^Keep a website up/], ["#/example/chain", /^Examples$/], ["?lab#/course", /^The course$/], ["?lab", /^The lab$/]]) {
     const page = await visit("about:blank");
     await page.goto(`${site.origin}/${address}`, { waitUntil: "commit" });
@@ -177,5 +178,24 @@ test("the course says that an exercise is loading until it arrives", async () =>
   await page.getByText("Loading the exercise…").waitFor();
   (await until(() => pending, "the exercise is requested")).end(files(path));
   await page.getByTestId("hand-in").waitFor();
+  await page.context().close();
+});
+
+test("far down the map, the loading of a lesson and its failure are in sight", async () => {
+  const held = [];
+  const site = await serve({ "/exercises/quorums.toml": (_request, response) => held.push(response), "/": files });
+  const page = await visit(`${site.origin}/#/course`, { width: 390, height: 664 });
+  const isInSight = (locator) => locator.evaluate((element) => {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  });
+  await page.getByRole("heading", { name: "Without a leader" }).click();
+  await page.locator("a[href='#/course/quorums']").click();
+  assert.ok(await isInSight(page.getByText("Loading the exercise…")));
+  await until(async () => {
+    held.splice(0).forEach((response) => response.writeHead(503).end());
+    return page.getByTestId("course-retry").isVisible();
+  }, "the failure is reported");
+  assert.ok(await isInSight(page.getByTestId("course-retry")));
   await page.context().close();
 });

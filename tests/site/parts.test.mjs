@@ -137,7 +137,7 @@ test("a figure whose story can't be downloaded says so, and can try again before
   await page.context().close();
 });
 
-test("the map and a lesson play without any part, and the answers are judged once the grader arrives", labOptions, async () => {
+test("the map and a lesson play without any part, and the graded question waits for the grader", labOptions, async () => {
   const site = await gatedSite();
   const page = await visit(`${site.origin}/?lab#/course`);
   await page.getByTestId("course-go-on").click();
@@ -145,15 +145,14 @@ test("the map and a lesson play without any part, and the answers are judged onc
   await page.locator(".lesson-stage [data-testid=button-S1].next").click();
   await until(async () => {
     await page.evaluate(() => document.querySelector(".lesson-go")?.click());
-    return page.getByTestId("answer-always").isVisible();
-  }, "the lesson asks its last question");
+    return page.getByTestId("loading").isVisible();
+  }, "the lesson waits for the grader");
+  assert.equal(await page.getByTestId("answer-always").count(), 0);
+  await failAndRetry(site, page);
+
   await page.getByTestId("answer-always").click();
   await page.getByTestId("lock-crash").click();
-
-  await page.getByTestId("loading").getByRole("progressbar").waitFor();
-  await failAndRetry(site, page);
   await page.locator("[data-testid=judged-read][data-right=false]").waitFor();
-  await page.getByTestId("loading").waitFor({ state: "detached" });
   assert.deepEqual([...new Set(site.named())], ["grading"]);
   await page.context().close();
 });
@@ -170,4 +169,17 @@ test("the lab, a challenge and the editor wait visibly for their own part, and c
     assert.deepEqual([...new Set(site.named())].sort(), parts);
     await page.context().close();
   }
+});
+
+test("a challenge that waits for the lab can return to the simple view", labOptions, async () => {
+  const site = await gatedSite();
+  site.answerWith(200);
+  const page = await visit(`${site.origin}/#/course/lose-an-ok`);
+  await page.getByTestId("hand-in").waitFor();
+  site.answerWith(503);
+  await page.getByTestId("open-lab").click();
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  await page.getByRole("button", { name: "Simple view" }).click();
+  await page.getByTestId("hand-in").waitFor();
+  await page.context().close();
 });

@@ -32,3 +32,8 @@ pub(crate) use part;
 pub(crate) fn wait_for<T: Copy>(part: &'static Part<T>, done: Callback<()>) -> Html {
     html! { <div key="awaited-part" class="opening-card awaited-part">{ loading::wait_for(part, done) }</div> }
 }
+
+/// The same card, in place of a page's main content.
+pub(crate) fn wait_in_page<T: Copy>(part: &'static Part<T>, done: Callback<()>) -> Html {
+    html! { <main key="awaited" class="awaited-page">{ wait_for(part, done) }</main> }
+}

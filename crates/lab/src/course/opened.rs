@@ -55,14 +55,6 @@ impl AnswerVerdict {
     }
 }
 
-/// Work that waits until the grader has been downloaded.
-#[derive(Clone)]
-pub(crate) enum Postponed {
-    /// Grading again what the exercise was opened with.
-    Resuming,
-    Grading(Shared<Submission>),
-}
-
 /// An exercise that is open.
 #[derive(Clone)]
 pub(crate) struct Opened {
@@ -82,7 +74,6 @@ pub(crate) struct Opened {
     /// The grading progress as (done, total), while grading runs.
     pub(crate) graded: Option<(usize, usize)>,
     pub(crate) grade: Option<Shared<Grade>>,
-    pub(crate) postponed: Option<Postponed>,
     /// A counterexample for each criterion that the last attempt failed in a run.
     pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
     /// What counts for the student in this exercise.
@@ -132,7 +123,6 @@ impl Opened {
             task_moves: Vec::new(),
             graded: None,
             grade: None,
-            postponed: None,
             counterexamples: Shared::new(BTreeMap::new()),
             standing: Shared::new(Standing::default()),
             counting: Counting::default(),
@@ -231,6 +221,11 @@ impl Opened {
         draft.answers.clone_from(&self.answers);
         draft.attempt = attempt.unwrap_or_default();
         (self.saved_draft.as_ref() != Some(&draft)).then_some(draft)
+    }
+
+    /// Whether the current step judges answers or takes a submission.
+    pub(crate) fn needs_grader(&self) -> bool {
+        !matches!(self.step, Step::Predict | Step::Observe)
     }
 
     /// The questions of the current step.

@@ -9,7 +9,7 @@ use super::state::CourseState;
 use crate::act::Act;
 use crate::browser::{dom, embedding};
 use crate::course::finding;
-use crate::course::opened::{Opened, Postponed};
+use crate::course::opened::Opened;
 use crate::course::{CourseAct, assignment};
 use crate::effect::Effects;
 use crate::labels::Shared;
@@ -18,7 +18,7 @@ use crate::parts::part;
 /// The time budget of one slice of grading.
 const SLICE_MS: f64 = 8.0;
 
-/// A lesson can begin without it, so it arrives while the student reads.
+/// A lesson can begin without it, so it arrives while the student reads. No page offers to submit anything before that.
 #[derive(Clone, Copy)]
 pub(super) struct Grader {
     decide: fn(&mut Opened, &mut Deciding) -> bool,
@@ -61,6 +61,7 @@ pub(super) struct StreakResult {
 
 impl CourseState {
     pub(super) fn grade_attempt(&mut self, session: &Session, out: &mut Effects) {
+        let Some(grader) = GRADER.get() else { return };
         if self.simple_run.is_none() {
             self.switch_view(false, session, out);
         }
@@ -71,37 +72,32 @@ impl CourseState {
                 progress.submit_answers(learner, &exercise, &submission, now)
             });
         }
-        self.grade(&submission, out);
+        (grader.start)(self, &submission, out);
     }
 
     /// Grades a submission file as it is, a resumed attempt that was graded before, or answers that have no grade yet.
     pub(super) fn grade_again(&mut self, session: &Session, out: &mut Effects) {
-        match GRADER.get() {
-            Some(grader) => (grader.resume)(self, session, out),
-            None => self.postpone(Postponed::Resuming),
+        self.awaits_grader = GRADER.get().is_none();
+        if let Some(grader) = GRADER.get() {
+            (grader.resume)(self, session, out);
         }
     }
 
-    fn postpone(&mut self, work: Postponed) {
-        if let Some(opened) = &mut self.opened {
-            opened.postponed = Some(work);
-        }
-    }
-
-    /// Does what has waited for the grader.
+    /// Judges what the exercise was opened with.
     pub(super) fn grader_loaded(&mut self, session: &Session, out: &mut Effects) {
-        let Some(work) = self.opened.as_mut().and_then(|opened| opened.postponed.take()) else { return };
-        self.decide_slice(out);
-        match work {
-            Postponed::Resuming => self.grade_again(session, out),
-            Postponed::Grading(submission) => self.grade(&submission, out),
+        if self.awaits_grader {
+            self.decide_slice(out);
+            self.grade_again(session, out);
+        }
+        if self.opened.as_ref().is_some_and(Opened::needs_grader) {
+            out.focus_if_lost("[data-testid='exercise'] h1");
         }
     }
 
     fn resume_grading(&mut self, session: &Session, out: &mut Effects) {
         let Some(opened) = &mut self.opened else { return };
         if let Some(submission) = opened.submitted.clone() {
-            return self.grade(&submission, out);
+            return self.start_grading(&submission, out);
         }
         let exercise = opened.exercise.clone();
         let ungraded = opened.standing.ungraded(&exercise);
@@ -115,20 +111,13 @@ impl CourseState {
             });
         }
         if is_regrade && let Some(submission) = self.submission(session) {
-            self.grade(&submission, out);
+            self.start_grading(&submission, out);
         }
     }
 
     /// The learner's attempt, with the name if one was typed.
     fn submission(&self, session: &Session) -> Option<Submission> {
         Some(Submission { name: self.name(), ..self.opened.as_ref()?.submission(session) })
-    }
-
-    fn grade(&mut self, submission: &Submission, out: &mut Effects) {
-        match GRADER.get() {
-            Some(grader) => (grader.start)(self, submission, out),
-            None => self.postpone(Postponed::Grading(Shared::new(submission.clone()))),
-        }
     }
 
     fn start_grading(&mut self, submission: &Submission, out: &mut Effects) {

@@ -38,6 +38,8 @@ pub(super) struct CourseState {
     /// The workshop task that is open instead.
     pub(super) workshop: Option<Shared<Exercise>>,
     pub(super) grading: Option<Grading>,
+    /// Whether the exercise was opened before the grader had been downloaded.
+    pub(super) awaits_grader: bool,
     /// The state of checking the open exercise's answers.
     pub(super) deciding: Deciding,
     /// Whether challenges open in the lab.
@@ -80,6 +82,7 @@ impl CourseState {
             opened: None,
             workshop: None,
             grading: None,
+            awaits_grader: false,
             deciding: Deciding::default(),
             is_in_lab: false,
             simple_run: None,

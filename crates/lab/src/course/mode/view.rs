@@ -18,7 +18,6 @@ use crate::browser::files;
 use crate::course::card::Card;
 use crate::course::challenge::{self, Challenge};
 use crate::course::lesson::Lesson;
-use crate::course::opened::Step;
 use crate::course::source::Source;
 use crate::course::workshop::WorkshopTask;
 use crate::course::{CourseAct, assignment, status, steps};
@@ -142,15 +141,11 @@ impl CourseMode {
         Some(exercise)
     }
 
-    /// The download of the grader, once the student waits for it.
+    /// The download of the grader, in place of a step that needs it.
     pub(crate) fn view_awaited_grader(&self, act: &Callback<Act>) -> Option<Html> {
-        let opened = self.opened().filter(|opened| opened.postponed.is_some())?;
-        let is_awaited = match opened.step {
-            Step::Predict | Step::Observe | Step::Happened => false,
-            Step::Why | Step::Challenge => true,
-            Step::Work => CHALLENGE.get().is_some(),
-        };
-        is_awaited.then(|| parts::wait_for(&GRADER, act.reform(|()| Act::Course(CourseAct::GraderLoaded))))
+        let needs_grader = self.opened()?.needs_grader();
+        let loaded = act.reform(|()| Act::Course(CourseAct::GraderLoaded));
+        (needs_grader && GRADER.get().is_none()).then(|| parts::wait_in_page(&GRADER, loaded))
     }
 
     /// The history that a challenge asks about. The verdict appears once the questions are answered.
@@ -176,9 +171,8 @@ impl CourseMode {
     }
 }
 
-/// Stands in for a page whose part is missing.
 fn wait_for<T: Copy>(part: &'static Part<T>, act: &Callback<Act>) -> Html {
-    html! { <main key="awaited" class="awaited-page">{ parts::wait_for(part, act.reform(|()| Act::Measure)) }</main> }
+    parts::wait_in_page(part, act.reform(|()| Act::Measure))
 }
 
 fn origin(course: &CourseState) -> Option<Html> {

@@ -49,6 +49,8 @@ impl Lab {
             page
         } else if let Some(map) = self.course.view_map(self.runs.session(), &self.act) {
             self.map_page(map)
+        } else if let Some(waiting) = self.course.view_awaited_grader(&self.act) {
+            self.exercise_page(waiting)
         } else if let Some(exercise) = self.course.view_simple(&self.act) {
             self.exercise_page(exercise)
         } else if let Some(part) = LAB.get() {
@@ -56,10 +58,10 @@ impl Lab {
             names::shown((part.page)(self))
         } else if self.awaits_course {
             shell::draw(Destination::Course, shell::status("Loading the course…"), "")
+        } else if self.course.is_open() {
+            self.exercise_page(parts::wait_in_page(&LAB, self.act.reform(|()| Act::Measure)))
         } else {
-            let is_in_exercise = self.course.is_open();
-            let loaded = self.act.reform(move |()| if is_in_exercise { Act::Measure } else { Act::HashChanged });
-            shell::draw(Destination::Lab, parts::wait_for(&LAB, loaded), "")
+            shell::draw(Destination::Lab, parts::wait_for(&LAB, self.act.reform(|()| Act::HashChanged)), "")
         }
     }
 
@@ -197,7 +199,7 @@ impl Lab {
             <div class="page on-lesson">
                 <div key="lesson-top" class="top">{ self.course.view_steps(act) }</div>
                 { exercise }
-                <div key="waiting" class="waiting">{ self.opener.view(act) }{ self.course.view_awaited_grader(act) }</div>
+                <div key="waiting" class="waiting">{ self.opener.view(act) }</div>
                 <div key="toasts" class="toasts course-toasts">{ self.notifications.view_toast(act) }</div>
                 { self.notifications.view_announcement() }
             </div>

@@ -36,10 +36,10 @@ pub(super) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
                     { continue_link(next, state) }
                 </div>
                 if state.loading_id.is_some() {
-                    <p key="awaited" role="status" class="origin">{ "Loading the exercise…" }</p>
+                    <p key="awaited" role="status" class="origin in-sight">{ "Loading the exercise…" }</p>
                 }
                 if let Some(failed) = &state.error {
-                    <p key="failed" role="alert" class="alarm">{ &failed.message }{ " " }{ retry(failed) }{ built_in(state, act) }</p>
+                    <p key="failed" role="alert" class="alarm in-sight">{ &failed.message }{ " " }{ retry(failed) }{ built_in(state, act) }</p>
                 }
                 if let Some(origin) = state.source.origin() {
                     <p key="origin" class="origin" data-testid="origin">{ "This course is not part of Replicarium. It comes from " }<b>{ origin }</b>{ ". " }{ built_in(state, act) }</p>
