@@ -22,6 +22,11 @@ pub fn site(name: &str) -> PathBuf {
     folder
 }
 
+/// The notes about a package. The npm command under test also says that it is a quick build.
+fn notes(err: &str) -> Vec<&str> {
+    err.lines().filter(|line| !line.starts_with("note: This package is a quick build")).collect()
+}
+
 /// The names and texts in a package.
 fn contents(path: &Path) -> Vec<(String, String)> {
     let mut archive = ZipArchive::new(File::open(path).expect("it is there")).expect("it is a package");
@@ -100,7 +105,7 @@ fn a_package_has_the_other_pages_only_if_an_exercise_leads_there() {
     let to = site.with_extension("zip");
     let has_other_pages = |exercise: &str| {
         let ended = replicarium(&["package", site.to_str().unwrap(), exercise, "--to", to.to_str().unwrap()]);
-        assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
+        assert_eq!((ended.code, notes(&ended.err)), (Some(0), Vec::new()));
         let files: BTreeMap<String, String> = contents(&to).into_iter().collect();
         assert!(LAB_FILES.iter().all(|path| files.contains_key(*path)), "{exercise}");
         let is_whole = !files["index.html"].contains(".site-header");
@@ -158,7 +163,7 @@ fn a_package_names_its_revision_asks_for_no_worker_and_warns_of_its_size() {
     fs::write(site.join("lab-0123456789abcdef.css"), "x").unwrap();
     let pack = || replicarium(&["package", site.to_str().unwrap(), "--to", path.to_str().unwrap()]);
     let text = |name: &str| contents(&path).into_iter().find(|(path, _)| path == name).unwrap().1;
-    assert_eq!(pack().err, "");
+    assert_eq!(notes(&pack().err), Vec::<&str>::new());
     assert_eq!(text("index.html"), "version no-version");
     let list = text("embed/revision.txt");
     let (revision, files) = list.split_once('\n').unwrap();
