@@ -20,7 +20,7 @@ struct Download {
 }
 
 const FRONT_PAGE: [Download; 3] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_230_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_220_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &[
