@@ -101,7 +101,9 @@ test("the website needs only the guide, and neither it nor a figure makes more t
     const page = await visit(site.origin + address);
     await page.getByTestId("server-S1").waitFor();
     assert.deepEqual(site.named().sort(), parts);
-    const requests = await page.evaluate(() => performance.getEntriesByType("resource").length + 1);
+    // Some browsers also ask for the icon of the page around a figure.
+    const downloads = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+    const requests = 1 + downloads.filter((name) => !name.endsWith("favicon.ico")).length;
     assert.ok(requests <= 20, `${address} makes ${requests} requests`);
     assert.deepEqual(page.complaints, []);
     await page.context().close();
