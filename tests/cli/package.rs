@@ -100,25 +100,30 @@ fn site_with_pages(name: &str) -> PathBuf {
 }
 
 #[test]
-fn a_package_has_the_other_pages_only_if_an_exercise_leads_there() {
+fn a_package_loses_the_other_pages_only_on_request_and_if_no_exercise_leads_there() {
     let site = site_with_pages("package-pages");
     let to = site.with_extension("zip");
-    let has_other_pages = |exercise: &str| {
-        let ended = replicarium(&["package", site.to_str().unwrap(), exercise, "--to", to.to_str().unwrap()]);
-        assert_eq!((ended.code, notes(&ended.err)), (Some(0), Vec::new()));
+    let has_other_pages = |arguments: &[&str]| {
+        let exercise = arguments[0];
+        let ended =
+            replicarium(&[&["package", site.to_str().unwrap(), "--to", to.to_str().unwrap()], arguments].concat());
+        assert_eq!(ended.code, Some(0), "{}", ended.err);
         let files: BTreeMap<String, String> = contents(&to).into_iter().collect();
         assert!(LAB_FILES.iter().all(|path| files.contains_key(*path)), "{exercise}");
         let is_whole = !files["index.html"].contains(".site-header");
         assert_eq!(OTHER_FILES.map(|path| files.contains_key(path)), [is_whole; 6], "{exercise}");
         assert!(is_whole || files["figure/index.html"].contains("Not part of this assignment"));
+        let is_flag_in_vain = is_whole && arguments.contains(&"--lab-only");
+        assert_eq!(notes(&ended.err).len(), usize::from(is_flag_in_vain), "{}", ended.err);
         is_whole
     };
-    assert!(!has_other_pages("waiting-for-some"));
-    assert!(has_other_pages("how-many-nines"));
-    assert!(has_other_pages("failover"));
+    assert!(has_other_pages(&["waiting-for-some"]));
+    assert!(!has_other_pages(&["waiting-for-some", "--lab-only"]));
+    assert!(has_other_pages(&["how-many-nines", "--lab-only"]));
+    assert!(has_other_pages(&["failover", "--lab-only"]));
     // Only the npm package has the interpreter that a workshop task needs.
     if crate::is_npm() {
-        assert!(has_other_pages("survive-a-restart"));
+        assert!(has_other_pages(&["survive-a-restart", "--lab-only"]));
     }
 }
 
@@ -127,7 +132,7 @@ fn the_site_of_an_earlier_release_is_packed_whole() {
     let site = site_with_pages("package-earlier");
     fs::remove_file(site.join("embed/outside.html")).unwrap();
     let to = site.with_extension("zip");
-    replicarium(&["package", site.to_str().unwrap(), "waiting-for-some", "--to", to.to_str().unwrap()]);
+    replicarium(&["package", site.to_str().unwrap(), "waiting-for-some", "--lab-only", "--to", to.to_str().unwrap()]);
     let files: BTreeMap<String, String> = contents(&to).into_iter().collect();
     assert!(OTHER_FILES.iter().all(|path| files.contains_key(*path)));
 }

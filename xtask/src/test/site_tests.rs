@@ -13,8 +13,8 @@ use crate::system::process::{command, run};
 use crate::test::selection::{Selection, Test};
 use crate::test::{native, test_files};
 
-/// The SCORM packages that the tests use, with their exercises: one lesson, and the whole course.
-const PACKAGES: [(&str, &[&str]); 2] = [("lesson", &["waiting-for-some"]), ("course", &[])];
+/// The SCORM packages that the tests use, with their arguments: one lesson with only the lab, and the whole course.
+const PACKAGES: [(&str, &[&str]); 2] = [("lesson", &["waiting-for-some", "--lab-only"]), ("course", &[])];
 
 /// The tests of the built site.
 pub fn site(project: &Project, browser: &Browser, selection: &Selection) -> Result<Command> {
@@ -95,10 +95,10 @@ fn with_browser(mut node: Command, browser: &Browser) -> Result<Command> {
 fn package(project: &Project, folder: &Path) -> Result<()> {
     fs::create_dir_all(folder).with_context(|| format!("{} can't be created", folder.display()))?;
     let program = native::command_line(project)?;
-    for (name, exercises) in PACKAGES {
+    for (name, arguments) in PACKAGES {
         for version in ["1.2", "2004"] {
             let mut replicarium = command(&program);
-            replicarium.arg("package").arg(project.dist()).args(exercises).args(["--scorm", version, "--to"]);
+            replicarium.arg("package").arg(project.dist()).args(arguments).args(["--scorm", version, "--to"]);
             run(replicarium.arg(folder.join(format!("{name}-{version}.zip"))))?;
         }
     }

@@ -43,6 +43,9 @@ pub struct Arguments {
     /// Give no hints, say only what happened in a run, and explain answers only in lessons.
     #[arg(long)]
     assessment: bool,
+    /// Leave out the manual, the demos and the other pages, unless an exercise needs them.
+    #[arg(long)]
+    lab_only: bool,
 }
 
 /// A version of SCORM.
@@ -85,7 +88,9 @@ pub fn package(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         (None, _) => &course.title,
     };
     reach::add_linked_exercises(host, &catalog, &mut site)?;
-    reach::remove_unreachable_pages(&mut site);
+    if arguments.lab_only {
+        reach::remove_unreachable_pages(host, &mut site);
+    }
     revision::mark(&mut site);
     let manifest =
         manifest::manifest(arguments.scorm, title, arguments.assessment, site.files().map(|(path, _)| path))?;

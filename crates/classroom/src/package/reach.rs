@@ -1,7 +1,7 @@
 //! Gives a package the files that a student can reach from its exercises, and no others.
 //!
 //! Every exercise needs the lab. A workshop task, the calculator and the website open other pages, whose header leads to
-//! the whole site. Without those, the package has only the lab, and hides the lab's own ways to the other pages.
+//! the whole site. Without those, `--lab-only` keeps only the lab, and hides its own ways to the other pages.
 
 use std::collections::BTreeSet;
 
@@ -59,9 +59,12 @@ pub(super) fn add_linked_exercises(host: &dyn Host, catalog: &Catalog<'_>, site:
 }
 
 /// Leaves only the lab, unless an exercise needs another page.
-pub(super) fn remove_unreachable_pages(site: &mut Site) {
-    if site.file(RECENT_FILE).is_none() || site.exercises().any(needs_other_pages) {
-        return;
+pub(super) fn remove_unreachable_pages(host: &dyn Host, site: &mut Site) {
+    if site.file(RECENT_FILE).is_none() {
+        return host.note("the package has the whole site, because --lab-only needs a newer one; build the site again");
+    }
+    if site.exercises().any(needs_other_pages) {
+        return host.note("the package has the whole site, because an exercise leads to another page than the lab");
     }
     site.remove(|path| OTHER_PAGES.iter().any(|start| path.starts_with(start)));
     for path in REPLACED_PAGES {
