@@ -52,10 +52,12 @@ export function show(record, { student, name, isAnonymous = false, onChange, onR
   page.frame.dataset.exercises = record.named.join(",");
   page.frame.addEventListener("replicarium-report", ({ detail: { json, shorten } }) => {
     const report = JSON.parse(json);
-    pending = { report, shorten };
+    const own = { report, shorten };
+    pending = own;
     notice(report.isUnassignedOpen ? "This exercise is not part of your assignment, so it doesn't count toward your score." : "", "unassigned");
-    // The page reports just before it sends the result. Its reply to a command comes after both.
-    page.result().catch(() => {}).then(() => takeReport() && onChange());
+    // The page reports just before it sends the result. Its reply to a command comes after both, but may come before
+    // the result of a later report, which therefore waits for its own reply.
+    page.result().catch(() => {}).then(() => pending === own && takeReport() && onChange());
   });
   record.onCopy = (copy, superseded) => {
     // A report from before this copy must not be taken after it.

@@ -157,6 +157,23 @@ test("a state that the store refuses is shown, and is saved when the store allow
   await window.context().close();
 });
 
+/** Runs in the frame. As on a slow machine, its replies to earlier commands arrive only just before its next result. */
+function delayReplies() {
+  const post = parent.postMessage.bind(parent);
+  const replies = [];
+  parent.postMessage = (message, origin) => {
+    if (message.event === "answer") {
+      replies.push(message);
+      return;
+    }
+    if (message.event === "result") {
+      parent.postMessage = post;
+      replies.forEach((reply) => post(reply, origin));
+    }
+    post(message, origin);
+  };
+}
+
 for (const last of ["lesson", "challenge"]) {
   test(`completed follows the last result and has the whole score, when a ${last} is last`, async () => {
     const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });
@@ -166,8 +183,11 @@ for (const last of ["lesson", "challenge"]) {
     kept.state = savedRecord(last === "lesson"
       ? { best: { [first]: 1 }, progress: `progress = 1\n${done}` }
       : { best: { [first]: 1, [second]: 0.5 }, progress: solvedAttempt() + done });
+    const before = kept.state;
     const window = await visit(address(site, records, { exercises: `${first},${second}` }));
     const frame = window.frameLocator("iframe");
+    await until(() => kept.state !== before, "the first report is saved");
+    await frame.locator("body").evaluate(delayReplies);
     await within(frame)(`${last}-${second}`).click();
     await (last === "lesson" ? takeLesson(frame) : handIn(frame));
     await until(() => verbs(kept).length >= 3, "the store hears of the completion");
