@@ -19,7 +19,7 @@ function startRecording(view) {
   const record = () => captions.add(root.querySelector("[data-testid=caption]")?.textContent ?? "");
   new MutationObserver(record).observe(root, { subtree: true, childList: true, characterData: true });
   record();
-  addEventListener("error", (event) => errors.push(event.message));
+  addEventListener("error", (event) => errors.push(`${event.message}\n${event.error?.stack}`));
   addEventListener("unhandledrejection", (event) => errors.push(String(event.reason)));
   globalThis.front = { root, captions, errors };
   return true;
@@ -49,10 +49,13 @@ export async function open(browser, fragment = "") {
 /** Waits for a view, "front" or "lab", and returns the same as `open`. */
 export async function attach(browser, view) {
   await until(() => browser.evaluate(startRecording, view), () => "the servers are drawn");
+  const assertNoErrors = async () => assert.deepEqual(await browser.evaluate(() => globalThis.front.errors), []);
+  // After an error the page may never get there, and the error says more than a timeout.
+  const waitFor = (find, describe) => until(() => assertNoErrors().then(find), describe);
   const waitForText = (pattern, read, ...args) => {
     let texts;
     const matches = async () => (texts = await browser.evaluate(read, ...args)).some((text) => pattern.test(text));
-    return until(matches, () => `${pattern} matches one of ${JSON.stringify(texts)}`);
+    return waitFor(matches, () => `${pattern} matches one of ${JSON.stringify(texts)}`);
   };
   const textsOf = (selector) => [...globalThis.front.root.querySelectorAll(selector)].map((node) => node.textContent);
   let clickedAt = 0;
@@ -61,12 +64,10 @@ export async function attach(browser, view) {
     hasSaid: (pattern) => waitForText(pattern, () => [...globalThis.front.captions]),
     async click(selector) {
       await until(() => Date.now() > clickedAt + DOUBLE_CLICK_MS, () => "a click is no double click");
-      const [x, y] = await until(() => browser.evaluate(clickablePoint, selector), () => `${selector} is clickable`);
+      const [x, y] = await waitFor(() => browser.evaluate(clickablePoint, selector), () => `${selector} is clickable`);
       await browser.click(x, y);
       clickedAt = Date.now();
     },
-    async assertNoErrors() {
-      assert.deepEqual(await browser.evaluate(() => globalThis.front.errors), []);
-    },
+    assertNoErrors,
   };
 }

@@ -14,7 +14,7 @@ use crate::test::selection::{Selection, Test};
 use crate::test::test_files;
 
 const BASE_PATH: &str = "/some/path/";
-const GUIDE_IN_WEBKIT: Test = Test { file: "guide", name: "WebKit" };
+const IN_WEBKIT: [Test; 2] = [Test { file: "guide", name: "WebKit" }, Test { file: "panic", name: "WebKit" }];
 
 /// Installs the browsers if they are missing, and tests the built site in `dist`.
 pub fn test(project: &Project, dist: &Path) -> Result<Tally> {
@@ -24,10 +24,10 @@ pub fn test(project: &Project, dist: &Path) -> Result<Tally> {
     Tally::of_command(with_webkit(project, &site, &Selection::ALL)?.env("FIREFOX_BINARY", firefox))
 }
 
-/// The one test that every change must pass. It needs neither Firefox nor npm packages.
+/// The tests that every change must pass. They need neither Firefox nor npm packages.
 pub fn guide_in_webkit(project: &Project) -> Result<Tally> {
     let site = Site::serve(&project.dist(), BASE_PATH, 0)?;
-    Tally::of_command(&mut with_webkit(project, &site, &Selection::Only(&[GUIDE_IN_WEBKIT]))?)
+    Tally::of_command(&mut with_webkit(project, &site, &Selection::Only(&IN_WEBKIT))?)
 }
 
 fn with_webkit(project: &Project, site: &Site, selection: &Selection) -> Result<Command> {

@@ -95,7 +95,7 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
             (Some(started), ..) => transcript::follow(started?),
             (_, Some(Err(error)), ..) if suite.needs_site() => bail!("{error:#}"),
             (.., Err(error), _) if !suite.wasm_programs().is_empty() => bail!("{error:#}"),
-            (.., Err(error)) if matches!(suite, Suite::Site | Suite::Smoke) => bail!("{error:#}"),
+            (.., Err(error)) if matches!(suite, Suite::Site | Suite::Webkit | Suite::Smoke) => bail!("{error:#}"),
             _ => runner.run(suite),
         });
         let outcome = tally.inspect_err(|error| eprintln!("error: {error:#}")).map_or(Outcome::NotRun, Outcome::Tested);

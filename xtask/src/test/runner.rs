@@ -63,7 +63,7 @@ impl Runner<'_> {
                 let mut cargo = wasm(project, self.ready()?);
                 self.count(cargo.args(["--package", "solution", "--test", "solution"]).args(filter))
             }
-            Suite::Webkit => cross_browser::guide_in_webkit(project),
+            Suite::Webkit => cross_browser::guide_in_webkit(&self.most_optimized_site()),
             Suite::Browsers => cross_browser::test(project, &project.dist()),
             Suite::Slurm => slurm::test(project),
             Suite::Databases => databases::test(project, filter),
@@ -164,7 +164,8 @@ impl Runner<'_> {
         compiler.finish(None)?;
         let project = self.project.with_smoke_site();
         Build::new(&project, self.ready()?.toolchain, Mode::Small).program(&SIMPLE_VIEW)?;
-        if self.suites.contains(&Suite::Site) { build::assemble(&project) } else { site::begin(&project) }
+        let needs_every_page = [Suite::Site, Suite::Webkit].iter().any(|suite| self.suites.contains(suite));
+        if needs_every_page { build::assemble(&project) } else { site::begin(&project) }
     }
 
     fn npm(&self) -> Result<Tally> {
