@@ -123,6 +123,22 @@ fn a_started_request_keeps_its_answer_however_late_it_is_awaited() -> Outcome {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+fn a_file_with_one_intact_copy_is_safe_only_if_it_can_be_read_without_that_copy() -> Outcome {
+    for protocol in WITH_LEADER {
+        let mut cluster = with_file(&design(protocol))?;
+        let primary = cluster.primary("a")?.expect("a server leads");
+        for server in cluster.servers().iter().filter(|server| **server != primary) {
+            cluster.rot(server, "a")?;
+        }
+        let verdict = cluster.verdict("a")?;
+        cluster.kill(&primary)?;
+        cluster.advance(Duration::from_secs(5))?;
+        assert_eq!(verdict, if cluster.read("a").is_ok() { Verdict::Safe } else { Verdict::AtRisk }, "{protocol}");
+    }
+    Ok(())
+}
+
+#[wasm_bindgen_test(unsupported = test)]
 fn each_fault_is_the_command_that_the_lab_gives() -> Outcome {
     type Call = fn(&mut Cluster) -> Outcome;
     let faults: [(&str, Call); 24] = [

@@ -71,6 +71,10 @@ impl Assessor<'_> {
             }
         }
         if !in_log.is_empty() && matches!(verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable) {
+            // An appointed primary rebuilds nothing for a read, so a failover would leave the file waiting for a new copy.
+            if verdict == Verdict::Safe && cluster.is_appointed(group) {
+                verdict = Verdict::AtRisk;
+            }
             let (copies, are) = if in_log.len() == 1 { ("copy", "is") } else { ("copies", "are") };
             let corrupt = say!["The ", copies, " on ", Claim::InLog(in_log), " ", are, " corrupt"];
             let blocked = (verdict == Verdict::Unavailable).then_some(say![" No client can read it now."]);

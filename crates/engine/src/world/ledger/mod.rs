@@ -7,7 +7,8 @@
 //!
 //! - Raft servers and multi-primary sites rebuild a corrupt copy from their log when a read finds it, so that log counts as
 //!   a copy. The other protocols use their logs only for catching up. A file whose copies are all corrupt is lost there,
-//!   unless it is adjustable. Then it is unavailable, because a further copy is made from the log.
+//!   unless it is adjustable. Then it is unavailable, because a further copy is made from the log. With one intact copy,
+//!   it is at risk.
 //! - An acknowledged deletion is lost when the primary has an earlier version. Without a primary, it is lost when no disk
 //!   has the deletion and some disk has an earlier version. If every earlier version is gone too, the file stays deleted.
 //! - Under quorums, a deletion that was carried out but not acknowledged outlasts its tombstones, unless a running replica
