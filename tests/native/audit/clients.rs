@@ -3,11 +3,11 @@
 use replicarium::client::ClientSettings;
 use replicarium::replication::service::ServiceMode;
 use replicarium::replication::{ControlPolicy, Detector, Policy, ProtocolKind};
-use replicarium::session::{Fault, Harm};
+use replicarium::session::{AuditSettings, Fault, Harm};
 use replicarium::sim::{ClientId, CoordinatorId, NodeId, ServerId, Span};
 use replicarium::world::{Command, Placement, ServiceSettings, WorldSettings};
 
-use super::{COORDINATOR, S1, S2, crash, harmed, kill, pairs, sentences, session_with, singles};
+use super::{COORDINATOR, S1, S2, audited, crash, harmed, kill, pairs, sentences, session_with, singles};
 
 fn cut_off(client: ClientId, server: ServerId) -> Fault {
     Fault::LinkCut { first: NodeId::Client(client), second: NodeId::Server(server) }
@@ -132,4 +132,13 @@ fn the_audit_caps_long_client_timeouts() {
     let report = singles(&session_with(settings, &[("notes.txt", Placement::EveryServer)]));
     assert_eq!(harmed(&report, &[crash(S1)], Harm::StopsReads), ["notes.txt"]);
     assert!(report.notes[0].starts_with("During the audit, clients time out after 10 s"), "{:?}", report.notes);
+}
+
+#[test]
+fn the_only_file_of_its_placement_is_among_those_that_clients_try() {
+    let files = [("a", Placement::EveryServer), ("b", Placement::EveryServer), ("c", Placement::OneServer(S2))];
+    let session = session_with(WorldSettings::with_servers(3), &files);
+    let report = audited(&session, AuditSettings { pairs: false, files_limit: 2, ..AuditSettings::default() });
+    assert_eq!(harmed(&report, &[crash(S2)], Harm::StopsReads), ["c"]);
+    assert!(!report.survived.contains(&crash(S2)));
 }

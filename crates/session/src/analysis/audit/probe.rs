@@ -1,11 +1,11 @@
 //! What an [`Examination`](super::examination::Examination) probes in a settled world, and what it finds.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{FileId, GroupId};
-use replicarium_engine::world::ledger::{ServiceTrouble, ServiceVerdict, Verdict};
+use replicarium_engine::world::ledger::{LedgerRow, ServiceTrouble, ServiceVerdict, Verdict};
 use replicarium_engine::world::{MAIN_GROUP, ServiceDescription, World};
 
 /// A file that is examined.
@@ -48,13 +48,13 @@ pub(crate) struct Aftermath {
 impl Subjects {
     /// Up to `limit` acknowledged files of a world, and its services.
     pub(crate) fn of(world: &World, limit: usize) -> Self {
-        let rows = world.ledger().rows.into_iter();
-        let mut files: Vec<ProbedFile> = rows
-            .filter(|row| row.acknowledged.is_some() && !(row.verdict == Verdict::Deleted && row.is_deletion))
-            .map(|row| ProbedFile { file: row.file, name: row.name })
-            .collect();
-        let left_out = files.len().saturating_sub(limit);
-        files.truncate(limit);
+        let mut rows = world.ledger().rows;
+        rows.retain(|row| row.acknowledged.is_some() && !(row.verdict == Verdict::Deleted && row.is_deletion));
+        let left_out = rows.len().saturating_sub(limit);
+        if left_out > 0 {
+            rows = stratified_sample(world, rows, limit);
+        }
+        let files = rows.into_iter().map(|row| ProbedFile { file: row.file, name: row.name }).collect();
         let services: Vec<String> = world.service_names().map(str::to_owned).collect();
         let overload = |name: &String| {
             world.describe_service(name).filter(ServiceDescription::can_be_overloaded)?;
@@ -64,6 +64,21 @@ impl Subjects {
         let overloads = services.iter().filter_map(overload).collect();
         Self { files, left_out, services, overloads }
     }
+}
+
+/// Takes a file of each placement before a second of any, so that many alike can't hide one that differs.
+fn stratified_sample(world: &World, rows: Vec<LedgerRow>, size: usize) -> Vec<LedgerRow> {
+    let mut counts = BTreeMap::new();
+    let mut ranked = Vec::new();
+    for (position, row) in rows.iter().enumerate() {
+        let leader = world.describe(row.file).and_then(|file| file.leader);
+        let earlier_alike: &mut usize = counts.entry((&row.copies, row.verdict, leader)).or_default();
+        ranked.push((*earlier_alike, position));
+        *earlier_alike += 1;
+    }
+    ranked.sort_unstable();
+    let chosen: BTreeSet<usize> = ranked.into_iter().take(size).map(|(_, position)| position).collect();
+    rows.into_iter().enumerate().filter(|(position, _)| chosen.contains(position)).map(|(_, row)| row).collect()
 }
 
 /// The lost files of a world, each with the reason.
