@@ -12,7 +12,9 @@ use crate::outcome::is_lost;
 
 pub(crate) fn of_cluster(world: &World) -> Option<String> {
     if world.is_restoring() {
-        return Some("a restore is running".to_owned());
+        return Some(
+            "a restore is running. It writes one file at a time, so many files need a longer time limit".to_owned(),
+        );
     }
     if let Some(lag) = world.service_names().find_map(|name| recovery_of_service(world, name)) {
         return Some(lag);

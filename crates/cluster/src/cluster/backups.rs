@@ -49,7 +49,7 @@ impl Cluster {
 
     fn restore_file(&mut self, file: &str, backup: Option<String>) -> Result<(), Error> {
         let id = self.find_file(file)?;
-        let first = OperationId(self.session.view().operations.last().map_or(0, |last| last.id.0) + 1);
+        let first = self.session.world().next_operation_id();
         self.execute(vec![Command::RestoreFile { file: file.to_owned(), backup, to: None }])?;
         self.run_until("The restore", |world| world.is_restoring().then(|| format!("{file} is not written yet")))?;
         let failed = self.session.recoveries().last().filter(|last| last.failure.is_some());

@@ -127,6 +127,9 @@ impl Cluster {
                 ErrorKind::Invalid,
                 r#"this cluster has no backups; build it with the setting backups = [{ name = "vault" }]"#,
             ),
+            CommandError::BackupEmpty(_) => {
+                self.error(ErrorKind::Invalid, format!("{reason}; it has no snapshot yet, or was destroyed"))
+            }
             CommandError::StillNeeded { .. } => {
                 self.error(ErrorKind::Invalid, format!("{reason}; settle waits for a rebuild"))
             }

@@ -13,6 +13,8 @@ pub struct FileMap {
     copies: SharedMap<FileId, Copy>,
     /// Released functions lend `Files`. The engine never calls them, so this is built only for other programs.
     plain: OnceLock<Files>,
+    /// Added up when first asked for, and then kept up to date. A disk with a capacity asks at every write.
+    size_bytes: OnceLock<u64>,
 }
 
 impl FileMap {
@@ -24,16 +26,19 @@ impl FileMap {
 
     /// The copy of a file, to change it.
     pub fn get_mut(&mut self, file: &FileId) -> Option<&mut Copy> {
+        self.size_bytes.take();
         self.copies_mut().get_mut(file)
     }
 
     /// Adds or replaces the copy of a file.
     pub fn insert(&mut self, file: FileId, copy: Copy) {
+        self.replace_size(file, Some(&copy));
         self.copies_mut().insert(file, copy);
     }
 
     /// Removes the copy of a file.
     pub fn remove(&mut self, file: &FileId) {
+        self.replace_size(*file, None);
         self.copies_mut().remove(file);
     }
 
@@ -45,7 +50,7 @@ impl FileMap {
     /// The bytes that the copies take.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
-        self.copies.values().map(Copy::size_bytes).sum()
+        *self.size_bytes.get_or_init(|| self.copies.values().map(Copy::size_bytes).sum())
     }
 
     pub(super) fn to_files(&self) -> Files {
@@ -61,6 +66,13 @@ impl FileMap {
         self.copies.range((start, Bound::Unbounded)).next().map(|(file, _)| *file)
     }
 
+    fn replace_size(&mut self, file: FileId, new: Option<&Copy>) {
+        if let Some(total) = self.size_bytes.get_mut() {
+            *total -= self.copies.get(&file).map_or(0, Copy::size_bytes);
+            *total += new.map_or(0, Copy::size_bytes);
+        }
+    }
+
     fn copies_mut(&mut self) -> &mut SharedMap<FileId, Copy> {
         self.plain.take();
         &mut self.copies
@@ -69,7 +81,7 @@ impl FileMap {
 
 impl Clone for FileMap {
     fn clone(&self) -> Self {
-        Self { copies: self.copies.clone(), plain: OnceLock::new() }
+        Self { copies: self.copies.clone(), plain: OnceLock::new(), size_bytes: self.size_bytes.clone() }
     }
 }
 
@@ -89,7 +101,7 @@ impl fmt::Debug for FileMap {
 
 impl From<&Files> for FileMap {
     fn from(files: &Files) -> Self {
-        Self { copies: files.iter().map(|(file, copy)| (*file, copy.clone())).collect(), plain: OnceLock::new() }
+        Self { copies: files.iter().map(|(file, copy)| (*file, copy.clone())).collect(), ..Self::default() }
     }
 }
 
@@ -119,6 +131,13 @@ impl<'a> FilesRef<'a> {
         }
     }
 
+    pub fn size_bytes(self) -> u64 {
+        match self {
+            Self::Shared(files) => files.size_bytes(),
+            Self::Plain(files) => files.values().map(Copy::size_bytes).sum(),
+        }
+    }
+
     pub fn iter(self) -> impl Iterator<Item = (&'a FileId, &'a Copy)> {
         let (shared, plain) = match self {
             Self::Shared(files) => (Some(files.iter()), None),
@@ -139,11 +158,28 @@ impl<'a> FilesRef<'a> {
 mod tests {
     use super::*;
     use crate::replication::{Epoch, Version, WriteId};
-    use crate::sim::OperationId;
+    use crate::sim::{Content, OperationId};
 
     fn copy(version: u64) -> Copy {
         let write = WriteId { operation: OperationId(version), attempt: 0 };
         Copy { version: Version(version), epoch: Epoch(1), write, content: None }
+    }
+
+    #[test]
+    fn the_size_follows_every_change() {
+        let sized = |bytes| Copy { content: Some(Content::new(&vec![0; bytes])), ..copy(1) };
+        let (first, second) = (FileId(1), FileId(2));
+        let mut files = FileMap::default();
+        files.insert(first, sized(3));
+        assert_eq!(files.size_bytes(), 3);
+        files.insert(second, sized(10));
+        files.insert(first, sized(1));
+        let earlier = files.clone();
+        assert_eq!(files.size_bytes(), 11);
+        files.remove(&first);
+        assert_eq!(files.size_bytes(), 10);
+        *files.get_mut(&second).unwrap() = sized(4);
+        assert_eq!((files.size_bytes(), earlier.size_bytes()), (4, 11));
     }
 
     #[test]

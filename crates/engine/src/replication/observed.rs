@@ -212,8 +212,7 @@ pub trait Observed: Protocol {
 
     /// The total size of the files here, including unsynced writes and queued requests.
     fn held_bytes(&self) -> u64 {
-        let files = FilesRef::new(self.file_map(), || self.files());
-        files.into_iter().flat_map(FilesRef::iter).map(|(_, copy)| copy.size_bytes()).sum()
+        FilesRef::new(self.file_map(), || self.files()).map_or(0, FilesRef::size_bytes)
     }
 
     /// What [`Observed::held_bytes`] would be after a message, or `None` if it has no effect. The member may not exist

@@ -1,5 +1,7 @@
 //! How usable each server is for a file. The placement, the advice and a restore all start from this.
 
+use core::cell::LazyCell;
+
 use super::Planner;
 use super::choice::{Candidate, Condition, Standing};
 use crate::replication::GroupStatus;
@@ -33,8 +35,11 @@ impl Planner<'_> {
                 _ => Standing::Empty,
             }
         };
-        let instances = group.into_iter().flat_map(|group| cluster.servers.instances_of(group));
-        let size_bytes = instances.map(|(_, instance)| instance.held_bytes()).max().unwrap_or(0);
+        let size_bytes = LazyCell::new(|| {
+            let instances = group.into_iter().flat_map(|group| cluster.servers.instances_of(group));
+            instances.map(|(_, instance)| instance.held_bytes()).max().unwrap_or(0)
+        });
+        let lacks_room = |server: &Server| server.has_capacity_limit() && !server.has_room_for(*size_bytes);
         let is_unreachable =
             |id| !cluster.is_reachable(id) || group.is_some_and(|group| self.is_isolated(id, group, status.as_ref()));
         let candidate = |(id, server): (ServerId, &Server)| {
@@ -46,9 +51,7 @@ impl Planner<'_> {
                 ServerStatus::Paused => Condition::Paused,
                 ServerStatus::Up if is_unreachable(id) => Condition::Unreachable,
                 ServerStatus::Up if !cluster.can_store(id) => Condition::DiskFaulty,
-                ServerStatus::Up if standing == Standing::Empty && !server.has_room_for(size_bytes) => {
-                    Condition::NoRoom
-                }
+                ServerStatus::Up if standing == Standing::Empty && lacks_room(server) => Condition::NoRoom,
                 ServerStatus::Up => Condition::Ready,
             };
             Candidate { id, zone: server.zone(), condition, standing, is_suspected: !cluster.is_available(id), load: 0 }

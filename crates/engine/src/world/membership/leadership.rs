@@ -1,5 +1,6 @@
 //! Gathers the facts about a file's leader and servers, from which its [progress](super::progress) follows.
 
+use core::cell::LazyCell;
 use core::cmp::Reverse;
 
 use super::Planner;
@@ -266,13 +267,11 @@ impl Planner<'_> {
     fn lack_of_room(&self, group: GroupId, status: &GroupStatus) -> Option<Stall> {
         let cluster = self.cluster;
         let held = |id| cluster.servers.instance(id, group).map_or(0, Instance::held_bytes);
-        let size = held(status.leader?);
+        let leader = status.leader?;
+        let size = LazyCell::new(|| held(leader));
         let lacks_room = |id: &ServerId| {
-            held(*id) < size
-                && cluster
-                    .servers
-                    .get(*id)
-                    .is_some_and(|server| server.is_up() && !server.has_room_for(size - held(*id)))
+            let limited = cluster.servers.get(*id).filter(|server| server.is_up() && server.has_capacity_limit());
+            limited.is_some_and(|server| held(*id) < *size && !server.has_room_for(*size - held(*id)))
         };
         let server = status.servers().filter(|id| self.is_staying(*id)).find(lacks_room)?;
         let intervention = match cluster.catalogue.assigned(group) {

@@ -347,4 +347,11 @@ impl World {
     pub fn may_still_be_restored(&self, file: FileId, first: OperationId) -> bool {
         self.backups.has_open_write(file, first)
     }
+
+    /// The ID that the next operation gets.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn next_operation_id(&self) -> OperationId {
+        self.requests.operations().peek_id()
+    }
 }

@@ -5,6 +5,11 @@ use crate::replication::{Change, Instance, Packet, Request};
 use crate::sim::{Content, GroupId};
 
 impl Server {
+    /// Adding up the files takes time, so callers ask this first.
+    pub fn has_capacity_limit(&self) -> bool {
+        self.capacity_bytes.is_some()
+    }
+
     /// Whether its capacity allows so many more bytes.
     pub fn has_room_for(&self, size_bytes: u64) -> bool {
         let used = || self.instances.iter().map(|(_, instance)| instance.held_bytes()).sum::<u64>();
