@@ -53,7 +53,7 @@ impl Availability {
         let nines = nines(unavailability);
         let seconds = unavailability * YEAR;
         let time = if seconds < 1.0 { "less than a second".into() } else { format::duration(seconds) };
-        let sentence = format!("{}: on average, a file can't be read for {time} a year.", format::nines(nines));
+        let sentence = format!("{}: on average, a file is unavailable for {time} a year.", format::nines(nines));
         Self { unavailability, nines, minutes_per_year: unavailability * MINUTES_PER_YEAR, sentence, parts }
     }
 }

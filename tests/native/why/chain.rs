@@ -95,7 +95,9 @@ fn a_copy_that_its_chain_no_longer_reaches_is_stale() {
     assert_eq!(found.trouble, Trouble::Stale);
     assert_eq!(kinds(&session, &found), ["LinkCut", "InSyncChanged", "OperationDone"]);
     assert!(
-        found.summary.starts_with("The copy of a on S3 is stale because v2 was acknowledged without having reached S3"),
+        found
+            .summary
+            .starts_with("The copy of a on S3 is stale because v2 was acknowledged without being stored on S3"),
         "{}",
         found.summary
     );

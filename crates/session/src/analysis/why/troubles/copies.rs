@@ -236,7 +236,7 @@ fn lag(steps: &mut Steps<'_>, events: EventList<'_>, trace: &Trace, servers: &[S
         _ => steps.list_all(trace.answered),
     }
     let lacking = Claim::Lacked { at: events.last_id()?, servers: servers.to_vec() };
-    Some(say![trace.name(), " was acknowledged without having reached ", lacking])
+    Some(say![trace.name(), " was acknowledged without being stored on ", lacking])
 }
 
 /// Lists the last bit flip on each of these servers that was not repaired since, and returns the servers that have one.
