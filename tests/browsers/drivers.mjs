@@ -77,7 +77,9 @@ export async function webkit(context) {
   const folders = { XDG_CACHE_HOME: home, XDG_CONFIG_HOME: home, XDG_DATA_HOME: home };
   // Painting on the CPU needs no graphics driver, and shows missed repaints that the default renderer can hide.
   const rendering = { GDK_BACKEND: "x11", WEBKIT_SKIA_ENABLE_CPU_RENDERING: "1" };
-  const env = { ...process.env, ...folders, ...rendering, DISPLAY: `:${display.trim()}` };
+  // By default, another thread compiles hot Wasm and swaps it in at an arbitrary moment, so no run could be repeated.
+  const compiling = { JSC_useConcurrentJIT: "false" };
+  const env = { ...compiling, ...process.env, ...folders, ...rendering, DISPLAY: `:${display.trim()}` };
   const stdio = ["ignore", "ignore", "inherit"];
   const driver = await start(process.env.WEBKIT_DRIVER, ["--host=127.0.0.1", `--port=${port}`], { env, stdio });
   const send = (method, path, body) => webDriver(method, `http://127.0.0.1:${port}${path}`, body);

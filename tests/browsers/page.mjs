@@ -15,7 +15,8 @@ function startRecording(view) {
   if (!root?.querySelector("[data-testid=server-S1]")) {
     return false;
   }
-  const [captions, errors] = [new Set(), []];
+  const captions = new Set();
+  const errors = document.querySelector("#panic-dialog") ? ["the page stopped as it started"] : [];
   const record = () => captions.add(root.querySelector("[data-testid=caption]")?.textContent ?? "");
   new MutationObserver(record).observe(root, { subtree: true, childList: true, characterData: true });
   record();
