@@ -9,7 +9,7 @@ use crate::build::parts;
 use crate::project::{Optimized, Project};
 use crate::setup;
 use crate::system::files;
-use crate::system::process::{command, quietly, run};
+use crate::system::process::{command, output, quietly, run};
 
 /// A Wasm program with its scripts.
 pub struct Program {
@@ -109,7 +109,7 @@ pub fn bind(
     let modified = fs::metadata(built).and_then(|file| file.modified());
     let modified = modified.with_context(|| format!("{} can't be read", built.display()))?;
     let stamp = folder.with_extension("source");
-    let version = optimizer.map(|_| setup::BINARYEN_VERSION);
+    let version = optimizer.and_then(|optimizer| output(command(optimizer).arg("--version")));
     let source = format!("{} {modified:?} {version:?}", built.display());
     if folder.is_dir() && fs::read_to_string(&stamp).is_ok_and(|known| known == source) {
         return Ok(());

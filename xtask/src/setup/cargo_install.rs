@@ -46,7 +46,11 @@ pub fn installers(tool: &Tool) -> Vec<Installer> {
 pub fn installers_with_conda(tool: &Tool) -> Vec<Installer> {
     let mut installers = installers(tool);
     let from_source = installers.pop();
-    installers.into_iter().chain(conda::installer(tool.package, &tool.version)).chain(from_source).collect()
+    installers
+        .into_iter()
+        .chain(conda::installer(format!("{}={}", tool.package, tool.version)))
+        .chain(from_source)
+        .collect()
 }
 
 /// The build folder of all tools. It stays, so that they share their libraries and an interrupted build can resume.

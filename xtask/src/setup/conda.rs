@@ -9,10 +9,9 @@ use crate::project;
 use crate::setup::step::Installer;
 use crate::system::process::{command, find, quietly};
 
-/// The way to install this version of a package; `None` without micromamba.
-pub fn installer(package: &str, version: &str) -> Option<Installer> {
+/// The way to install a package such as `nodejs=22`; `None` without micromamba.
+pub fn installer(wanted: String) -> Option<Installer> {
     find("micromamba")?;
-    let wanted = format!("{package}={version}");
     Some(Installer::new("micromamba", move || install(&project::conda_environment(), &[&wanted])))
 }
 

@@ -42,12 +42,11 @@ pub use crate::setup::splitter::SPLITTER;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
 pub use crate::setup::wasm_bindgen::{TEST_RUNNER, WITHOUT_NAMES, bindgen};
-pub use crate::setup::wasm_opt::VERSION as BINARYEN_VERSION;
 use crate::system::process::Beside;
 
-/// The pinned wasm-opt, if it is installed. The page also builds without one.
+/// A supported wasm-opt, if one is installed. The page also builds without one.
 pub fn wasm_opt() -> Option<PathBuf> {
-    wasm_opt::pinned()
+    wasm_opt::installed()
 }
 
 /// Whether the pinned splitter is installed. The page also builds without it.

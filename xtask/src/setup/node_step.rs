@@ -54,7 +54,7 @@ impl Step for Node {
     fn installers(&self) -> Vec<Installer> {
         let node = *self;
         let mut installers = vec![Installer::new("downloading it", node_release::install)];
-        installers.extend(conda::installer("nodejs", node_release::VERSION));
+        installers.extend(conda::installer(format!("nodejs={}", node_release::VERSION)));
         installers.push(Installer::new("apt-get", move || node.install_package()));
         installers
     }

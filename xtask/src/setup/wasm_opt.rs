@@ -12,7 +12,9 @@ use crate::system::node;
 use crate::system::process::{binaryen_folder, command, find, find_all, output};
 
 /// The budgets in `build/sizes.rs` were measured with this version of Binaryen.
-pub const VERSION: &str = "132";
+const VERSION: u32 = 132;
+/// A package manager may have only an older version. From this one on, the page is at most 0.3 % larger.
+const OLDEST_VERSION: u32 = 121;
 
 const PROGRAM: &str = "wasm-opt";
 
@@ -21,7 +23,7 @@ pub struct WasmOpt;
 
 impl Step for WasmOpt {
     fn name(&self) -> String {
-        format!("{PROGRAM} {VERSION}")
+        PROGRAM.into()
     }
 
     fn usual_duration(&self) -> &'static str {
@@ -29,7 +31,7 @@ impl Step for WasmOpt {
     }
 
     fn detect(&self) -> Result<String> {
-        let path = pinned().or_else(|| find(PROGRAM)).context("wasm-opt is not installed")?;
+        let path = installed().or_else(|| find(PROGRAM)).context("wasm-opt is not installed")?;
         check_version(&path)?;
         Ok(path.display().to_string())
     }
@@ -40,8 +42,8 @@ impl Step for WasmOpt {
             install_into(&download, &binaryen_folder())
         };
         let mut installers = vec![Installer::new("downloading it", by_download)];
-        installers.extend(conda::installer("binaryen", VERSION));
-        // This build is not native, and takes twice as long for the same result.
+        installers.extend(conda::installer(format!("binaryen>={OLDEST_VERSION},<={VERSION}")));
+        // This build is not native, and takes several times as long.
         installers.push(Installer::new("npm", || node::install("binaryen", &format!("{VERSION}.0.0"))));
         installers
     }
@@ -55,8 +57,8 @@ impl Step for WasmOpt {
     }
 }
 
-/// The program of the pinned version. The cache may also hold an older one, from another source.
-pub fn pinned() -> Option<PathBuf> {
+/// The first program whose version is supported. The path may also hold others.
+pub fn installed() -> Option<PathBuf> {
     find_all(PROGRAM).into_iter().find(|path| check_version(path).is_ok())
 }
 
@@ -86,13 +88,14 @@ fn install_into(download: &Download, folder: &Path) -> Result<()> {
 
 fn check_version(program: &Path) -> Result<()> {
     let found = output(command(program).arg("--version")).context("wasm-opt does not start")?;
-    ensure!(version(&found) == Some(VERSION), "{} is not version {VERSION}: {found}", program.display());
+    let is_supported = version(&found).is_some_and(|version| (OLDEST_VERSION..=VERSION).contains(&version));
+    ensure!(is_supported, "{} is not version {OLDEST_VERSION} to {VERSION}: {found}", program.display());
     Ok(())
 }
 
 /// The number in `wasm-opt version 132 (version_132)`.
-fn version(version_output: &str) -> Option<&str> {
-    version_output.split_whitespace().skip_while(|word| *word != "version").nth(1)
+fn version(version_output: &str) -> Option<u32> {
+    version_output.split_whitespace().skip_while(|word| *word != "version").nth(1)?.parse().ok()
 }
 
 #[cfg(test)]
@@ -101,21 +104,21 @@ mod tests {
 
     #[test]
     fn the_version_is_parsed_from_wasm_opts_output() {
-        assert_eq!(version("wasm-opt version 132 (version_132)"), Some("132"));
-        assert_eq!(version("wasm-opt version 108"), Some("108"));
+        assert_eq!(version("wasm-opt version 132 (version_132)"), Some(132));
+        assert_eq!(version("wasm-opt version 108"), Some(108));
         assert_eq!(version("wasm-opt"), None);
     }
 
     #[cfg(unix)]
     #[test]
-    fn only_the_pinned_version_is_installed_and_it_keeps_its_library() {
+    fn only_a_supported_version_is_installed_and_it_keeps_its_library() {
         use crate::setup::download::sha256;
         use crate::setup::download::test_server::TestServer;
 
         let server = TestServer::start();
         let cache = tempfile::tempdir().unwrap();
         let folder = cache.path().join("binaryen");
-        let install = |version: &str| {
+        let install = |version: u32| {
             let name = format!("binaryen-version_{VERSION}-arm64-macos.tar.gz");
             let path = format!("github.com/WebAssembly/binaryen/releases/download/version_{VERSION}/{name}");
             let entries =
@@ -124,7 +127,9 @@ mod tests {
             server.put(&format!("{path}.sha256"), format!("{}  {name}\n", sha256(&bytes)));
             install_into(&download("macos", "aarch64", &server.source())?, &folder)
         };
-        assert!(install("999").unwrap_err().to_string().contains("is not version"));
+        for version in [OLDEST_VERSION - 1, VERSION + 1] {
+            assert!(install(version).unwrap_err().to_string().contains("is not version"));
+        }
         install(VERSION).unwrap();
         assert!(folder.join("lib/libbinaryen.dylib").is_file());
     }
