@@ -171,19 +171,19 @@ impl Runner<'_> {
     fn npm(&self) -> Result<Tally> {
         let purpose = if self.is_deep() { npm::Purpose::Release } else { npm::Purpose::Tests };
         let package = npm::build(self.project, self.ready()?.toolchain, purpose)?;
+        let is_short = self.level == Level::Ci && self.filter.is_none();
         let selection = match self.filter {
             Some(filter) => Selection::Matching(filter),
-            None if self.level == Level::Ci => Selection::Except(selection::SLOW_NPM.to_vec()),
+            None if is_short => Selection::Except(selection::SLOW_NPM.to_vec()),
             None => Selection::ALL,
         };
-        let cli = match self.filter {
-            Some(_) => None,
-            None if self.level == Level::Ci => Some(Selection::Only(selection::CLI_SAMPLE)),
-            None => Some(Selection::Except(selection::NATIVE_CLI.to_vec())),
-        };
+        let is_whole = !is_short && self.filter.is_none();
+        let cli = is_whole.then(|| Selection::Except(selection::NATIVE_CLI.to_vec()));
         let mut tally = package_tests::test(self.project, &package, &selection, cli.as_ref())?;
-        let mut course = site_tests::course(self.project, &self.browser()?.fastest(), &package, &selection)?;
-        tally.add(Tally::of_part(&mut course, &selection)?);
+        if !is_short {
+            let mut course = site_tests::course(self.project, &self.browser()?.fastest(), &package, &selection)?;
+            tally.add(Tally::of_part(&mut course, &selection)?);
+        }
         Ok(transcript::require_tests(tally))
     }
 

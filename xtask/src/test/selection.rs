@@ -103,6 +103,7 @@ pub const SLOW_SITE: &[Test] = &[
     test("figure", "the whole cluster is in sight at every size"),
     test("figure-looks", "Raft fits a phone"),
     test("front", "three to eight servers fit every screen"),
+    test("front", "the gallery has a thumbnail for each example"),
     test("legibility", "every step of every story"),
     test("placeholder", "on every screen the picture has"),
     test("storage", "students who share a browser each get their own code"),
@@ -147,16 +148,17 @@ pub const SMOKE: &[Test] = &[
     test("parts", "a figure whose story can't be downloaded"),
 ];
 
-/// The tests in `npm/tests/` that CI leaves to `--full`, because they grade many solutions of the workshop.
+/// The tests in `npm/tests/` that CI leaves to `--full`, because they grade many solutions of the workshop, or
+/// repeat with the package what the native command line is tested for.
 pub const SLOW_NPM: &[Test] = &[
+    test("classroom", "a class is graded as by the Rust program"),
+    test("classroom", "an exercise is linted and packaged"),
+    test("docs", "every command in the teaching docs works"),
     test("marks", "every check passes"),
     test("marks", "the check “"),
     test("marks", "the checks fail every mutant"),
     test("workshop", "two solutions pass; the starter gets nothing"),
 ];
-
-/// The tests in `tests/cli/` that CI also runs on the npm command.
-pub const CLI_SAMPLE: &[Test] = &[test("check", ""), test("lost", ""), test("programs", ""), test("sweep", "")];
 
 /// The tests in `tests/cli/` that can't run on the npm command. They wait until the process handles signals, as Node
 /// always does, so `npm/tests/cli.test.mjs` interrupts that command.

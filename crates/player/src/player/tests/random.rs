@@ -446,7 +446,7 @@ fn whatever_the_visitor_presses_the_page_is_true_keeps_their_files_and_leads_to_
     if let Some(seed) = number("REPLICARIUM_SEED") {
         return visit(seed).map_or_else(|error| panic!("{error}"), drop);
     }
-    let usual = if std::env::var_os("REPLICARIUM_DEEP").is_some() { 400 } else { 49 };
+    let usual = if std::env::var_os("REPLICARIUM_DEEP").is_some() { 400 } else { 28 };
     let results = parallel::map(0..number("REPLICARIUM_SEEDS").unwrap_or(usual), visit);
     let failures: Vec<String> = results.iter().filter_map(|result| result.clone().err()).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
