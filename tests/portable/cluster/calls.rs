@@ -237,6 +237,18 @@ fn disk_faults_add_up_until_the_repair() -> Outcome {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+fn a_failed_write_names_the_stalled_disk() -> Outcome {
+    for (protocol, servers, stalled) in [("primary-replica", 1, "S1"), ("primary-replica", 3, "S1"), ("chain", 3, "S2")]
+    {
+        let mut cluster = with_file(&design(protocol).servers(servers))?;
+        cluster.stall_disk(stalled)?;
+        let error = cluster.write("a", "two").expect_err("the disk syncs nothing");
+        assert!(error.reason().contains(&format!("while the disk of {stalled} was stalled")), "{protocol}: {error}");
+    }
+    Ok(())
+}
+
+#[wasm_bindgen_test(unsupported = test)]
 fn slowing_a_stalled_disk_is_no_second_fault() -> Outcome {
     let mut cluster = Cluster::new(1)?;
     cluster.stall_disk("S1")?;

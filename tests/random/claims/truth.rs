@@ -235,6 +235,9 @@ impl<'a> Moment<'a> {
                 !world.is_up(*server) && (self.status(*server) == Some(ServerStatus::Paused)) == *is_paused
             }
             Claim::DiskFull(full) => world.view().servers.iter().any(|server| server.id == *full && server.disk.full),
+            Claim::DiskStalled(stalled) => {
+                world.view().servers.iter().any(|server| server.id == *stalled && server.disk.is_stalled())
+            }
             Claim::Cut(first, second) => world.is_cut(*first, *second),
             Claim::NoLeader => !has_newest_leader(world, self.group()) || world.is_electing(self.group()),
             Claim::Voters { needed, running } => {

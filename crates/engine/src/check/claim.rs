@@ -144,6 +144,8 @@ pub enum Claim {
     Unacknowledged { servers: Vec<ServerId>, version: Version },
     /// This primary keeps its role if it restarts with an empty disk.
     ResumesEmpty(ServerId),
+    /// This server's disk syncs nothing until it is repaired.
+    DiskStalled(ServerId),
 }
 
 /// Two running sites whose disks have different contents of a file.
@@ -223,13 +225,9 @@ impl fmt::Display for Claim {
             }
             Self::SteppedDown(server) => write!(formatter, "{server} {} stepped down", tense("has", "had")),
             Self::DiskFull(server) => write!(formatter, "the disk of {server} {is} full"),
+            Self::DiskStalled(server) => write!(formatter, "the disk of {server} {is} stalled"),
             Self::Cut(first, second) => write!(formatter, "{first} {} reach {second}", tense("can't", "could not")),
-            Self::Voters { needed, running } => {
-                let needs = tense("needs", "needed");
-                let has = tense("has", "had");
-                let voters = if *needed == 1 { "voter" } else { "voters" };
-                write!(formatter, "a majority {needs} {needed} running {voters} and {has} {running}")
-            }
+            Self::Voters { needed, running } => write_voters(formatter, *needed, *running),
             Self::CutFromCoordinator(client) => {
                 write!(formatter, "{client} {} reach the coordinator", tense("can't", "could not"))
             }
@@ -274,6 +272,13 @@ fn write_stopped(formatter: &mut fmt::Formatter<'_>, servers: &[ServerId], pause
         [one] => write!(formatter, "the disk of {one}, which is {state}"),
         more => write!(formatter, "the disks of {}, which are {state}", named(more)),
     }
+}
+
+fn write_voters(formatter: &mut fmt::Formatter<'_>, needed: usize, running: usize) -> fmt::Result {
+    let needs = if formatter.alternate() { "needed" } else { "needs" };
+    let has = if formatter.alternate() { "had" } else { "has" };
+    let voters = if needed == 1 { "voter" } else { "voters" };
+    write!(formatter, "a majority {needs} {needed} running {voters} and {has} {running}")
 }
 
 fn write_wait(formatter: &mut fmt::Formatter<'_>, server: ServerId, wait: &Wait) -> fmt::Result {

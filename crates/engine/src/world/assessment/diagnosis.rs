@@ -122,7 +122,7 @@ impl Assessor<'_> {
         Some(Claim::Waited { server, wait: self.cluster.servers.instance(server, group)?.wait(now, inquiry)? })
     }
 
-    /// A full disk holds back an ack, and a leader that waits for replicas needs the coordinator to stop waiting for them.
+    /// A full or stalled disk holds back an ack, and only the coordinator lets a leader stop waiting for a replica.
     fn with_circumstances(&self, group: GroupId, wait: Claim) -> Statement {
         let is_for_replies = matches!(wait, Claim::Waited { wait: Wait::Replies { .. }, .. });
         let is_stuck = is_for_replies && self.cluster.is_appointed(group) && !self.cluster.has_coordinator_majority();
@@ -130,11 +130,13 @@ impl Assessor<'_> {
         let is_full = |id: &ServerId| {
             self.cluster.servers.get(*id).is_some_and(|server| server.is_up() && server.disk_condition().full)
         };
-        let full =
-            if is_for_acks { self.cluster.servers.instances_of(group).map(|(id, _)| id).find(is_full) } else { None };
+        let members = || self.cluster.servers.instances_of(group).map(|(id, _)| id).filter(|_| is_for_acks);
+        let full = members().find(is_full).map(|server| say![", while ", Claim::DiskFull(server)]);
+        let waiter = if let Claim::Waited { server, .. } = wait { Some(server) } else { None };
+        let disk = full.or_else(|| self.stalled_disk(group, waiter.into_iter().chain(members())));
         say![
             wait,
-            full.map(|server| say![", while ", Claim::DiskFull(server)]),
+            disk,
             is_stuck.then(|| say![
                 ", and ",
                 self.coordinator_outage(),
@@ -143,6 +145,12 @@ impl Assessor<'_> {
                 " change the in-sync set"
             ])
         ]
+    }
+
+    /// A clause about the first of these servers that can't sync a write of the group.
+    fn stalled_disk(&self, group: GroupId, servers: impl IntoIterator<Item = ServerId>) -> Option<Statement> {
+        let is_stalled = |id: &ServerId| self.cluster.servers.is_up(*id) && self.waits_for_stalled_disk(*id, group);
+        Some(say![", while ", Claim::DiskStalled(servers.into_iter().find(is_stalled)?)])
     }
 
     fn missed_answer(&self, operation: &Operation, server: ServerId) -> Statement {
@@ -198,7 +206,10 @@ impl Assessor<'_> {
                 say![refuses, ", and no other server ", ("takes", "took"), " it in time"]
             }
             _ if self.handler(operation).is_none() => stopped_early(server),
-            _ => say![Claim::Received(server), gets, " the request, but ", does, " not finish it in time"],
+            _ => {
+                let disk = self.stalled_disk(group, [server]);
+                say![Claim::Received(server), gets, " the request, but ", does, " not finish it in time", disk]
+            }
         }
     }
 

@@ -253,6 +253,9 @@ impl Judge<'_> {
             check::Claim::DiskFull(full) => {
                 world().view().servers.iter().any(|server| server.id == full && server.disk.full)
             }
+            check::Claim::DiskStalled(stalled) => {
+                world().view().servers.iter().any(|server| server.id == stalled && server.disk.is_stalled())
+            }
             check::Claim::InSyncNeeded(count) => count == self.design.min_in_sync,
             check::Claim::Cut(first, second) => world().is_cut(first, second),
             check::Claim::CutFromCoordinator(client) => {
