@@ -130,7 +130,9 @@ fn in_practice_a_slip_takes_back_one_variant_and_earns_no_points() {
     tab.submit(&exercise, true, 8);
     assert!(tab.standing("in-a-row").has_passed());
 
-    let mut assigned = Tab::of(student("a"), 1);
-    assert_eq!(counts(&mut assigned)[4..], [1, 2]);
-    assert!(!assigned.standing("in-a-row").is_done());
+    for learner in [student("a"), Learner::default().in_assessment(true)] {
+        let mut graded = Tab::of(learner, 1);
+        assert_eq!(counts(&mut graded)[4..], [1, 2]);
+        assert!(!graded.standing("in-a-row").is_done());
+    }
 }

@@ -160,7 +160,8 @@ impl Progress {
             grade.require_streak(streak.length(), needed);
         }
         let record = self.record_mut(&exercise.id, &learner.owner());
-        record.is_done |= grade.passed || exercise.streak().is_some_and(|needed| streak.practice_length() >= needed);
+        let has_count = exercise.streak().is_some_and(|needed| streak.practice_length() >= needed);
+        record.is_done |= grade.passed || (has_count && learner.is_practising());
         record.add(awaited.map(|one| GradedTry {
             revision: Some(exercise.revision),
             seed: Some(submission.seed),

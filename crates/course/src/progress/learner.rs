@@ -9,19 +9,26 @@ pub struct Learner {
     assignment: Option<String>,
     student: Option<String>,
     is_on_platform: bool,
+    is_in_assessment: bool,
 }
 
 impl Learner {
     /// The student with this ID, working for the assignment with this key.
     #[must_use]
     pub fn new(assignment: Option<String>, student: Option<String>) -> Self {
-        Self { assignment, student, is_on_platform: false }
+        Self { assignment, student, ..Self::default() }
     }
 
     /// A learning platform takes scores, so there a try counts even if its answer found no room.
     #[must_use]
     pub fn on_platform(self, is_on_platform: bool) -> Self {
         Self { is_on_platform, ..self }
+    }
+
+    /// An assessment is no practice, even without an assignment.
+    #[must_use]
+    pub fn in_assessment(self, is_in_assessment: bool) -> Self {
+        Self { is_in_assessment, ..self }
     }
 
     /// Whether a learning platform records the student's score.
@@ -36,10 +43,10 @@ impl Learner {
         self.assignment.is_some()
     }
 
-    /// Whether the student works on their own, for no assignment and on no platform.
+    /// Whether the student works on their own, outside any assignment, assessment or platform.
     #[must_use]
     pub fn is_practising(&self) -> bool {
-        !self.is_assigned() && !self.is_on_platform
+        !self.is_assigned() && !self.is_in_assessment && !self.is_on_platform
     }
 
     /// The student's ID, if they work for an assignment.

@@ -3,8 +3,6 @@
 use replicarium_course::progress::Standing;
 use replicarium_course::{Exercise, Submission};
 
-use crate::course::assignment;
-
 /// The views read this, since deriving it parses the exercise's file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Counting {
@@ -30,7 +28,7 @@ impl Counting {
             return Self::default();
         }
         let streak = standing.streak(exercise);
-        let forgives_slips = standing.learner().is_practising() && !assignment::is_assessment();
+        let forgives_slips = standing.learner().is_practising();
         Self {
             needed: exercise.streak(),
             length: streak.length(),

@@ -20,7 +20,8 @@ impl CourseState {
     pub(super) fn stored_learner(&self) -> Learner {
         let typed = self.progress.student();
         let student = assignment::student(typed).or(typed.map(str::to_owned));
-        Learner::new(assignment::key(), student).on_platform(platform::is_present())
+        let learner = Learner::new(assignment::key(), student);
+        learner.on_platform(platform::is_present()).in_assessment(assignment::is_assessment())
     }
 
     pub(super) fn standing(&self, id: &str) -> Standing {
