@@ -47,6 +47,10 @@ test("a write is lost on a phone by stopping at its ack", () => withLab(PHONE, e
   await stepUntil(lab, "confirms “Meet at 9”");
   await clickOnStage(lab, "button-S1");
   await lab.expectText("allowance", "Faults: 1 of 1");
+  await lab.page.keyboard.press("Control+z");
+  await lab.expectText("allowance", "Faults: 0 of 1");
+  await clickOnStage(lab, "button-S1");
+  await lab.expectText("allowance", "Faults: 1 of 1");
   await lab.page.reload();
   await lab.expectText("given", "Kill S1");
   // The panel scrolls behind Submit, and a button that is half hidden would count as too small.

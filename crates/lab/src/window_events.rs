@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use replicarium_engine::sim::ServerId;
-use replicarium_player::view::keyboard::press_next;
+use replicarium_player::view::keyboard::{press_next, press_undo};
 use replicarium_table::view::DRAGGED_COPY;
 use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, Element, KeyboardEvent};
@@ -78,6 +78,7 @@ fn emit(act: &Callback<Act>, message: Act) {
 fn on_key(act: &Callback<Act>, event: &KeyboardEvent, typing: &Typing) {
     if let Some(exercise) = dom::find("main.lesson") {
         press_next(event, &exercise);
+        press_undo(event, &exercise);
     }
     // Shortcuts are off behind a dialog and in a lesson.
     if event.alt_key() || event.default_prevented() || dom::exists("dialog[open], main.lesson") {

@@ -3,6 +3,7 @@
 use replicarium_course::Kind;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
+use replicarium_player::view::run_controls::UndoStep;
 use replicarium_scenario::shown_span;
 use replicarium_session::command_label;
 use yew::prelude::*;
@@ -224,7 +225,7 @@ impl Panel<'_> {
                 <p class="quiet-note" data-testid="allowance">{ notes.join(" ") }</p>
                 if !session.commands().is_empty() {
                     <ol aria-label="Your commands" data-testid="given">{ for session.commands().iter().enumerate().map(line) }</ol>
-                    { self.own_button("Undo", "undo", "is-quiet", Message::Undo) }
+                    { UndoStep::Undo.button(None, Some(self.send.reform(|_| Message::Undo))) }
                 }
             </div>
         }
