@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replicarium_engine::world::CopyCount;
 use replicarium_scenario::{Override, Scenario};
+use replicarium_session::analysis::RemediedRun;
 
 use super::Act;
 
@@ -18,8 +19,11 @@ pub(crate) enum RestartAct {
     WithSetting(Arc<Scenario>, String),
     /// Restarts with this variation of the scenario, counted from 1, or with the original.
     Variation(Option<usize>),
-    /// Restarts with the settings of a remedy found by *Why*.
-    WithRemedy(Vec<Override>),
+    /// Restarts with a remedy found by *Why*. It has no settings if it changes one of the user's commands.
+    WithRemedy {
+        settings: Vec<Override>,
+        run: RemediedRun,
+    },
     /// Restarts with this many copies of the file of this name.
     WithCopies(String, CopyCount),
     WithSeed(u64),

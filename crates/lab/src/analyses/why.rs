@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use replicarium_engine::sim::Time;
 use replicarium_session::Session;
-use replicarium_session::analysis::{CauseSearch, Explanation, Progress, Remedies, RemediesFound, Remedy};
+use replicarium_session::analysis::{CauseSearch, Explanation, Progress, RemediedRun, Remedies, Remedy};
 use yew::prelude::*;
 
 use crate::act::{Act, AnalysisAct, PlaybackAct, RestartAct};
@@ -32,7 +32,29 @@ pub(crate) struct Shown {
     testing: Option<Progress>,
     /// The progress of the search for a remedy, once it has started.
     progress: Option<Progress>,
-    report: Option<Rc<RemediesFound>>,
+    report: Option<Rc<Report>>,
+}
+
+/// The result of the search for a remedy.
+#[derive(Debug, PartialEq)]
+struct Report {
+    sentence: String,
+    best: Option<Fix>,
+    alternative: Option<Fix>,
+}
+
+#[derive(Debug, PartialEq)]
+struct Fix {
+    remedy: Remedy,
+    run: Option<RemediedRun>,
+}
+
+impl Report {
+    fn of(remedies: &Remedies) -> Self {
+        let found = remedies.finish();
+        let fix = |remedy: Remedy| Fix { run: remedies.run_with(&remedy), remedy };
+        Self { sentence: found.sentence, best: found.remedy.map(fix), alternative: found.alternative.map(fix) }
+    }
 }
 
 impl Question {
@@ -73,7 +95,7 @@ impl Question {
         while self.shown.report.is_none() {
             match remedies.go_on(&mut has_time) {
                 Some(progress) => self.shown.progress = Some(progress),
-                None => self.shown.report = Some(Rc::new(remedies.finish())),
+                None => self.shown.report = Some(Rc::new(Report::of(remedies))),
             }
             if !has_time() {
                 break;
@@ -129,11 +151,11 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
         return html! {
             <div data-testid="remedy">
                 <p><b>{ &report.sentence }</b></p>
-                if let Some(remedy) = &report.remedy {
-                    { evidence(remedy, act) }
+                if let Some(best) = &report.best {
+                    { evidence(best, act) }
                 }
                 if let Some(alternative) = &report.alternative {
-                    <p>{ format!("A cheaper alternative: {}", alternative.sentence) }</p>
+                    <p>{ format!("A cheaper alternative: {}", alternative.remedy.sentence) }</p>
                     { evidence(alternative, act) }
                 }
             </div>
@@ -157,19 +179,20 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
     }
 }
 
-/// The evidence for a remedy, and the settings to rerun with.
-fn evidence(remedy: &Remedy, act: &Callback<Act>) -> Html {
-    let settings: Vec<String> = remedy.settings.iter().map(ToString::to_string).collect();
-    let onclick = {
-        let act = act.clone();
-        let settings = remedy.settings.clone();
-        Callback::from(move |_: MouseEvent| act.emit(Act::Restart(RestartAct::WithRemedy(settings.clone()))))
-    };
+/// The evidence for a remedy, its settings, and the button that applies it.
+fn evidence(Fix { remedy, run }: &Fix, act: &Callback<Act>) -> Html {
+    let lines: Vec<String> = remedy.settings.iter().map(ToString::to_string).collect();
+    let settings = remedy.settings.clone();
+    let onclick = run.clone().map(|run| {
+        act.reform(move |_| Act::Restart(RestartAct::WithRemedy { settings: settings.clone(), run: run.clone() }))
+    });
     html! {
         <>
             <p class="pane-note">{ format!("{} {}", remedy.evidence.sentence, remedy.confirmation) }</p>
-            if !settings.is_empty() {
-                <pre class="settings" title="You can type this line as a command" data-testid="remedy-settings">{ settings.join("\n") }</pre>
+            if !lines.is_empty() {
+                <pre class="settings" title="You can type this line as a command" data-testid="remedy-settings">{ lines.join("\n") }</pre>
+            }
+            if onclick.is_some() {
                 <button class="next" data-testid="run-remedy" {onclick}>{ "Rerun with this fix" }</button>
             }
         </>

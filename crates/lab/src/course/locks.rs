@@ -116,7 +116,12 @@ pub(super) fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
             let given = opened.exercise.scenario.overrides.len();
             scenario.overrides.iter().skip(given).find_map(|one| opened.setting_lock(&one.key))
         }
-        Act::Restart(RestartAct::WithRemedy(settings)) => settings.iter().find_map(|one| opened.setting_lock(&one.key)),
+        Act::Restart(RestartAct::WithRemedy { settings, .. }) if settings.is_empty() => {
+            Some(opened.lock_message("A rerun with other commands"))
+        }
+        Act::Restart(RestartAct::WithRemedy { settings, .. }) => {
+            settings.iter().find_map(|one| opened.setting_lock(&one.key))
+        }
         Act::Restart(RestartAct::WithCopies(..)) => Some(opened.lock_message("A rerun with other copies")),
         Act::Analysis(AnalysisAct::PlayFaults(..)) if opened.exercise.kind == Kind::Build => None,
         Act::Restart(RestartAct::Variation(_)) | Act::Analysis(AnalysisAct::PlayFaults(..) | AnalysisAct::Watch(_)) => {

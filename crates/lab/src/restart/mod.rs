@@ -48,7 +48,7 @@ pub(crate) fn update(act: RestartAct, session: &Session, original_seed: u64, loc
             Ok(scenario) => variation(scenario, original_seed, out),
             Err(error) => out.error(format!("This can't be tried here: {}.", error.message)),
         },
-        RestartAct::WithRemedy(settings) => rerun::with_remedy(&settings, session, out),
+        RestartAct::WithRemedy { settings, run } => rerun::with_remedy(&settings, run, session, out),
         RestartAct::WithCopies(file, copies) => rerun::with_copies(&file, copies, session, out),
         RestartAct::WithPolicy { changes, then } => rerun::with_policy(&changes, then, session, locks, out),
     }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use replicarium_engine::replication::counted;
 use replicarium_engine::world::CopyCount;
 use replicarium_scenario::{Override, Scenario};
+use replicarium_session::analysis::RemediedRun;
 use replicarium_session::{Opening, Session};
 
 use crate::act::{Act, RestartAct};
@@ -63,18 +64,10 @@ fn in_words(changed: &Scenario, key: &str, value: &str) -> String {
     }
 }
 
-pub(super) fn with_remedy(settings: &[Override], session: &Session, out: &mut Effects) {
-    let scenario = session.scenario();
-    let overrides: Vec<Override> = scenario.overrides.iter().chain(settings).cloned().collect();
-    let changed = match Scenario::parse_with(&scenario.file_name(), &scenario.source, &overrides) {
-        Ok(changed) => Arc::new(changed),
-        Err(error) => return out.error(format!("This can't be run here: {}.", error.message)),
-    };
-    let changes: Vec<_> = settings.iter().map(|setting| (setting.key.clone(), setting.value.clone())).collect();
-    let commands = commands_to_replay(session, &session.commands()[..session.given()], &changes);
-    let opening = Opening::like(&changed, session.seed(), commands);
-    let lines: Vec<String> = settings.iter().map(|set| labels::setting(scenario, set)).collect();
-    let lines = lines.join(" and ");
+pub(super) fn with_remedy(settings: &[Override], run: RemediedRun, session: &Session, out: &mut Effects) {
+    let opening = Opening::like(&run.scenario, session.seed(), run.commands);
+    let lines: Vec<String> = settings.iter().map(|set| labels::setting(session.scenario(), set)).collect();
+    let lines = if lines.is_empty() { "the fix".to_owned() } else { lines.join(" and ") };
     out.open(&format!("the scenario with {lines}"), opening, move |opened, out| {
         out.push(Effect::HideDialog);
         out.push(Effect::ForgetWhy);

@@ -32,5 +32,6 @@ pub use search::{
 };
 pub use trouble::Trouble;
 pub use why::{
-    CauseSearch, Causes, Evidence, Explanation, Loss, Remedies, RemediesFound, Remedy, Step, Told, WhyError,
+    CauseSearch, Causes, Evidence, Explanation, Loss, RemediedRun, Remedies, RemediesFound, Remedy, Step, Told,
+    WhyError,
 };

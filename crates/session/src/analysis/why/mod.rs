@@ -33,7 +33,7 @@ pub use self::attribution::Causes;
 pub use self::causes::CauseSearch;
 pub use self::evidence::{Evidence, Told};
 pub use self::marks::Loss;
-pub use self::remedies::{Remedies, RemediesFound, Remedy};
+pub use self::remedies::{RemediedRun, Remedies, RemediesFound, Remedy};
 use self::symptom::Symptom;
 use super::trouble::Trouble;
 use crate::session::{EVENTS_LIMIT, Session};

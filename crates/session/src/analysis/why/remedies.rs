@@ -57,6 +57,16 @@ pub struct RemediesFound {
     pub sentence: String,
 }
 
+/// What it takes to repeat the original run with a remedy.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RemediedRun {
+    pub scenario: Arc<Scenario>,
+    /// The user's commands as the remedy changes them. Times count from the start.
+    pub commands: Vec<TimedCommand>,
+}
+
 /// A set of changes that is being tested.
 #[derive(Clone, Debug)]
 struct Candidate {
@@ -404,6 +414,19 @@ impl Remedies {
         let remedy = remedy.cloned().map(named);
         let alternative = alternative.map(named);
         RemediesFound { remedy, alternative, runs: self.runs, is_complete, sentence: self.names.apply(sentence) }
+    }
+
+    /// The original run with a remedy. None if no overrides of the scenario's text make the changes that it needs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn run_with(&self, remedy: &Remedy) -> Option<RemediedRun> {
+        let original = &self.design.scenario;
+        let scenario = if self.design.changed(&remedy.changes) == **original {
+            Arc::clone(original)
+        } else {
+            Arc::new(self.design.applied_to(original, &remedy.changes)?)
+        };
+        Some(RemediedRun { scenario, commands: self.design.translate(&remedy.changes, &self.commands) })
     }
 
     /// Restarts the original run with some changes.

@@ -6,9 +6,10 @@ use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, CopyCount};
 use replicarium_session::Session;
+use replicarium_session::analysis::Remedies;
 use replicarium_table::backup_task::BackupTask;
 
-use crate::act::{Act, Dialog, Draft, PlaybackAct};
+use crate::act::{Act, Dialog, Draft, PlaybackAct, RestartAct};
 use crate::design::{self, Design, Software};
 use crate::playground::lab::Lab;
 use crate::time::speed::DEFAULT_SPEED;
@@ -45,6 +46,27 @@ fn the_copies_of_a_file_change_without_a_rerun() {
             assert_eq!(row(&lab).copies.len(), usize::from(count), "{keyword}");
         }
     }
+}
+
+#[test]
+fn a_fix_applies_although_it_changes_the_users_own_command() {
+    let mut lab = with_a_file("primary-replica");
+    lab.send(Act::Apply(Command::SetCopies { file: "a.txt".to_owned(), copies: CopyCount::Exactly(1), server: None }));
+    lab.play_for(2_000);
+    lab.kill(row(&lab).copies[0].0.0);
+    lab.play_for(1_000);
+    assert_eq!(row(&lab).verdict, Verdict::LostAcknowledged);
+
+    let mut remedies = Remedies::new(lab.runs.session(), "a.txt").unwrap();
+    while remedies.step().is_some() {}
+    let remedy = remedies.finish().remedy.unwrap();
+    assert_eq!(remedy.settings, []);
+    let run = remedies.run_with(&remedy).unwrap();
+    lab.send(Act::Restart(RestartAct::WithRemedy { settings: remedy.settings, run }));
+    lab.press(PlaybackAct::Seek(lab.runs.session().end()));
+    lab.play_for(1_000);
+    assert!((1..=3).any(|server| !lab.is_up(server)));
+    assert_ne!(row(&lab).verdict, Verdict::LostAcknowledged);
 }
 
 #[test]
