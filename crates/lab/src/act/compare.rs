@@ -1,9 +1,10 @@
 //! The user's actions on a side-by-side comparison.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use replicarium_engine::sim::Span;
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{Command, CopyCount};
 use replicarium_scenario::Scenario;
 use replicarium_session::BranchId;
 use replicarium_session::analysis::Side;
@@ -36,6 +37,15 @@ pub(crate) struct Cluster {
     pub(crate) scenario: Arc<Scenario>,
     /// The commands with which its user has changed its servers and settings since.
     pub(crate) changes: Vec<Command>,
+    /// The number of copies of each file whose number its user can change.
+    pub(crate) copies: BTreeMap<String, CopyCount>,
+}
+
+impl Cluster {
+    /// The cluster with which a scenario starts.
+    pub(crate) fn of(name: String, scenario: &Arc<Scenario>) -> Self {
+        Self { name, scenario: Arc::clone(scenario), changes: Vec::new(), copies: BTreeMap::new() }
+    }
 }
 
 /// A message to the comparison.

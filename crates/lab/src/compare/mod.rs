@@ -4,6 +4,7 @@ pub(crate) mod address;
 mod bar;
 pub(crate) mod choose;
 pub(crate) mod clock;
+mod copies;
 mod designs;
 pub(crate) mod list;
 mod losses;

@@ -10,6 +10,7 @@ use replicarium_scenario::{
 use replicarium_session::analysis::Side;
 use replicarium_session::{Opened, Opening, Session};
 
+use super::copies;
 use super::designs::changes_cluster;
 use crate::act::compare::Cluster;
 use crate::policy::replay::commands_to_replay;
@@ -56,10 +57,14 @@ pub(super) fn with_setting(run: &Session, line: &str) -> Result<Opening, String>
 
 /// The run's clients, files and faults in another cluster.
 pub(super) fn in_cluster(run: &Session, cluster: &Cluster) -> Result<Opening, String> {
-    let scenario = without_script(run, &cluster.scenario)?;
-    let own = cluster.changes.iter().map(|command| TimedCommand { at: Time::ZERO, command: command.clone() });
+    let mut scenario = without_script(run, &cluster.scenario)?;
     let actions = history(run).into_iter().filter(|timed| !changes_cluster(&timed.command));
     let actions = actions.map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(run.start()), ..timed });
+    let mut actions: Vec<TimedCommand> = actions.collect();
+    for (file, wanted) in &cluster.copies {
+        copies::set(&mut scenario, &mut actions, file, *wanted)?;
+    }
+    let own = cluster.changes.iter().map(|command| TimedCommand { at: Time::ZERO, command: command.clone() });
     Ok(Opening::like(&Arc::new(scenario), run.seed(), own.chain(actions).collect()))
 }
 
@@ -77,7 +82,7 @@ impl SavedChoice {
         let Some(Opened { session: run, .. }) = opened else { return Ok(None) };
         let commands = run.commands()[..run.given()].iter().map(|timed| timed.command.clone());
         let changes = commands.filter(changes_cluster).collect();
-        Ok(Some(Cluster { name: self.name.clone(), scenario: Arc::clone(run.scenario()), changes }))
+        Ok(Some(Cluster { changes, copies: copies::wanted(&run), ..Cluster::of(self.name.clone(), run.scenario()) }))
     }
 }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::Content;
+use replicarium_engine::world::{Command, CopyCount};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Mood, Side};
@@ -38,7 +39,7 @@ fn with_a_loss() -> Lab {
     while session.metrics().writes.ok < 3 {
         session.advance(session.now() + replicarium_engine::sim::Span::from_micros(200));
     }
-    lab.send(Act::Apply(replicarium_engine::world::Command::Kill { server: replicarium_engine::sim::ServerId(1) }));
+    lab.send(Act::Apply(Command::Kill { server: replicarium_engine::sim::ServerId(1) }));
     lab.play_for(2_000);
     lab
 }
@@ -151,12 +152,40 @@ fn any_saved_cluster_meets_the_writes_and_faults_of_the_other_run() {
 }
 
 #[test]
+fn a_saved_cluster_keeps_its_own_numbers_of_copies() {
+    let with_copies = |file: &str, count: u8| {
+        let mut lab = Lab::with_scenario("free-play");
+        lab.send(Act::Store("new.txt".to_owned(), Content::new(b"Hello")));
+        lab.play_for(1_000);
+        if count > 3 {
+            (0..2).for_each(|_| lab.send(Act::Apply(replicarium_table::grid::request::ADD_SERVER)));
+        }
+        let copies = CopyCount::Exactly(count);
+        lab.send(Act::Apply(Command::SetCopies { file: file.to_owned(), copies, server: None }));
+        lab.play_for(2_000);
+        lab
+    };
+    for (file, in_a, in_b) in [("draft.txt", 1, 2), ("draft.txt", 2, 1), ("draft.txt", 1, 4), ("new.txt", 2, 1)] {
+        let mut lab = with_copies(file, in_a);
+        lab.send(Act::Compare(Move::Open));
+        let saved = with_copies(file, in_b).runs.branches().to_bytes();
+        lab.send(Act::Compare(Move::SavedRead(Side::B, "saved".to_owned(), Ok(saved))));
+        for lab in [&shared(&lab), &lab] {
+            let mut b = comparison(lab).opposite(Side::A).clone();
+            b.seek(b.end());
+            let row = b.ledger().rows.into_iter().find(|row| row.name == file).unwrap();
+            assert_eq!(row.copies.len(), usize::from(in_b), "{file}, {in_a} in A");
+            assert_eq!(comparison(lab).skipped(Side::B), 0);
+        }
+    }
+}
+
+#[test]
 fn the_cluster_of_an_example_meets_a_script_and_counts_the_faults_that_it_cannot_have() {
     let against = |script: &str, cluster: &str| {
         let mut lab = Lab::with_scenario(script);
         lab.send(Act::Compare(Move::Open));
-        let scenario = Arc::clone(Scenario::by_slug(cluster).unwrap());
-        let cluster = Cluster { name: String::new(), scenario, changes: Vec::new() };
+        let cluster = Cluster::of(String::new(), Scenario::by_slug(cluster).unwrap());
         lab.send(Act::Compare(Move::Pick(Side::B, Pick::Cluster(cluster))));
         lab
     };
