@@ -1,9 +1,10 @@
 //! Why a server was suspected or replaced, or why it was not.
 
+use replicarium_engine::check::Oracle as _;
 use replicarium_engine::notation::shown;
-use replicarium_engine::sim::{NodeId, ServerId};
+use replicarium_engine::sim::{EventId, NodeId, ServerId, Time};
 use replicarium_engine::text::{counted, listed};
-use replicarium_engine::world::{Event, EventKind, LossReason, MessageKind, Role, ServerStatus};
+use replicarium_engine::world::{Event, EventKind, LossReason, MAIN_GROUP, MessageKind, Role, ServerStatus};
 use replicarium_session::Session;
 
 use super::run::{clock, events, failure, first_sentence, leader, stopped};
@@ -81,15 +82,55 @@ pub(super) fn of_suspicion(session: &Session) -> Option<String> {
     })
 }
 
+/// Why the first takeover happened, or none did.
 pub(super) fn of_promotion(session: &Session) -> Option<String> {
-    let Some((successor, takeover)) = takeovers(session).next() else { return of_no_promotion(session) };
+    takeovers(session).next().map_or_else(|| of_no_promotion(session), |(_, event)| of_takeover(session, &event))
+}
+
+/// The same for the last takeover of the cluster's own primary.
+pub(super) fn of_present_primary(session: &Session) -> Option<String> {
+    let is_main = |event: &Event| matches!(event.kind, EventKind::BecamePrimary { group: MAIN_GROUP, .. });
+    let last = takeovers(session).map(|(_, event)| event).rfind(is_main);
+    last.map_or_else(|| of_no_promotion(session), |event| of_takeover(session, &event))
+}
+
+fn of_takeover(session: &Session, takeover: &Event) -> Option<String> {
+    let EventKind::BecamePrimary { server: successor, epoch, .. } = takeover.kind else { return None };
+    let previous = previous_takeover(session, takeover);
+    let is_since = |event: &Event| previous.is_none_or(|(_, id)| id < event.id) && event.id < takeover.id;
+    if session.description().has_elections() {
+        let is_leaders = |event: &Event| previous.is_some_and(|(server, _)| stopped(event) == Some(server));
+        return Some(match events(session).filter(is_since).rfind(is_leaders) {
+            Some(stop) => format!("{}, so {successor} was elected.", failure(session, &stop)?),
+            None => format!("{successor} won the election for term {epoch}."),
+        });
+    }
     // Earlier suspicions may be of replicas, which cause no promotion.
-    let (server, suspicion) = suspicions(session).take_while(|(_, event)| event.id < takeover.id).last()?;
+    let (server, suspicion) = suspicions(session).filter(|(_, event)| is_since(event)).last()?;
     Some(match silence(session, server, &suspicion)? {
         Silence::Failure(failure) => format!("{failure}, so {successor} took over."),
         Silence::FalseAlarm(cause) => {
             format!("A false alarm made {successor} take over, because {cause} looked like a crash.")
         }
+    })
+}
+
+/// The server that last took over the same group before this takeover, and the event in which it did.
+fn previous_takeover(session: &Session, takeover: &Event) -> Option<(ServerId, EventId)> {
+    let EventKind::BecamePrimary { group: own, .. } = takeover.kind else { return None };
+    session.events().before(takeover.id).incidents().iter().rev().find_map(|event| match event.kind {
+        EventKind::BecamePrimary { server, group, .. } if group == own => Some((server, event.id)),
+        _ => None,
+    })
+}
+
+/// Why a server that is not in sync has left the set.
+pub(super) fn of_in_sync_set(session: &Session) -> Option<String> {
+    let in_sync = session.view().coordinator.in_sync;
+    let (server, suspicion) = suspicions(session).filter(|(server, _)| !in_sync.contains(server)).last()?;
+    Some(match silence(session, server, &suspicion)? {
+        Silence::Failure(failure) => format!("{failure}, so {server} fell out of sync."),
+        Silence::FalseAlarm(cause) => format!("{server} fell out of sync, because {cause} looked like a crash."),
     })
 }
 
@@ -127,7 +168,7 @@ pub(super) fn of_primaries(session: &Session) -> Option<String> {
         EventKind::SteppedDown { server, .. } => Some((server, event)),
         _ => None,
     });
-    let Some((old, event)) = stepped_down else { return of_promotion(session) };
+    let Some((old, event)) = stepped_down else { return of_present_primary(session) };
     let source = match event.cause.and_then(|cause| session.events().find(cause)).map(|cause| cause.kind) {
         Some(EventKind::MessageReceived { from, .. }) => format!(" from {from}"),
         _ => String::new(),
@@ -135,9 +176,13 @@ pub(super) fn of_primaries(session: &Session) -> Option<String> {
     Some(format!("{old} learned{source} that it was replaced, and stepped down at {}.", clock(session, event.at)))
 }
 
-/// How long it took to notice the first crash.
+/// What requests had to wait for after the first failure of a server that they needed.
 pub(super) fn of_wait(session: &Session) -> Option<String> {
-    let (server, stop) = events(session).find_map(|event| Some((stopped(&event)?, event)))?;
+    if !session.settings().needs_coordinator() {
+        return None;
+    }
+    let mut stops = events(session).filter_map(|event| Some((stopped(&event)?, event)));
+    let (server, stop) = stops.find(|(server, stop)| takes_requests(session, *server, stop.at))?;
     let failure = failure(session, &stop)?;
     Some(match suspicions(session).find(|(suspect, event)| *suspect == server && event.at >= stop.at) {
         Some((_, event)) => {
@@ -146,6 +191,16 @@ pub(super) fn of_wait(session: &Session) -> Option<String> {
         }
         None => format!("{failure}, and the coordinator never noticed."),
     })
+}
+
+/// Whether a server was the primary of a file or an active instance of a service at this time.
+fn takes_requests(session: &Session, server: ServerId, at: Time) -> bool {
+    let mut then = session.clone();
+    then.seek(at);
+    let world = then.world();
+    let mut services = world.service_names().filter_map(|name| world.describe_service(name));
+    let mut groups = world.files().filter_map(|file| world.group_status(world.group_of(file)?));
+    groups.any(|group| group.leader == Some(server)) || services.any(|service| service.active.contains(&server))
 }
 
 /// The first violation of an invariant, or else what became of the elections.

@@ -11,13 +11,16 @@ mod loss;
 mod reads;
 mod requests;
 mod run;
+mod servers;
+mod services;
 mod survival;
 #[cfg(feature = "built-in")]
 #[cfg(test)]
 mod tests;
 
 use replicarium_engine::world::OperationKind;
-use replicarium_scenario::{Condition, Counted, Expectation};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::{Condition, Counted, Expectation, RecoveryMeasure};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Harm, HarmDone, SearchGoal};
 
@@ -41,6 +44,7 @@ pub(crate) fn of_search(session: &Session, goal: SearchGoal, file: &str) -> Opti
         SearchGoal::Invariant => failover::of_violation(session),
         SearchGoal::Linearizability => reads::of_order(session, Some(file)),
         SearchGoal::Outage => requests::of_last_failure(session),
+        SearchGoal::Overload => services::of_overload(session),
         _ => None,
     }
 }
@@ -66,7 +70,14 @@ fn of(session: &Session, condition: &Condition) -> Option<String> {
     }
     let of_file = |file| loss::of(session, file).or_else(|| survival::of(session, file));
     match condition {
-        Condition::Verdict { file, .. } => of_file(file.as_deref()),
+        Condition::Verdict { file, verdict: Verdict::LostAcknowledged } => of_file(file.as_deref()),
+        Condition::Verdict { file, verdict } => {
+            let file = file.as_deref();
+            loss::of(session, file).or_else(|| survival::of_verdict(session, file, *verdict))
+        }
+        Condition::ServiceVerdict { service, .. } => services::of_verdict(session, service),
+        Condition::Status { server, .. } => servers::of_status(session, *server),
+        Condition::InSync(_) => failover::of_in_sync_set(session),
         Condition::Acknowledged { file, .. } => requests::of_missing_ack(session, file),
         Condition::Read { file, .. } => reads::of_last(session, Some(file)),
         Condition::Availability { .. } => requests::of_last_failure(session),
@@ -75,11 +86,11 @@ fn of(session: &Session, condition: &Condition) -> Option<String> {
         Condition::Text { file, server, .. } | Condition::Version { file, server, .. } => {
             copies::of_contents(session, file, *server)
         }
-        Condition::Primary(_) | Condition::Epoch(_) => failover::of_promotion(session),
+        Condition::Primary(_) | Condition::Epoch(_) => failover::of_present_primary(session),
         Condition::Primaries(_) => failover::of_primaries(session),
         Condition::Consistency { file, .. } => reads::of_order(session, file.as_deref()),
         Condition::Latency { kind: OperationKind::Write, .. } => requests::of_write_latency(session),
-        Condition::Latency { .. } => failover::of_wait(session),
+        Condition::Latency { .. } => failover::of_wait(session).or_else(|| services::of_overload(session)),
         Condition::Recovery { measure, .. } => backups::of_restore(session, *measure),
         Condition::Restorable { file, .. } => backups::of_restorable(session, file),
         Condition::Count { counted: Counted::Servers, most, .. } => copies::of_server_count(session, (*most)?),
@@ -93,6 +104,10 @@ fn of(session: &Session, condition: &Condition) -> Option<String> {
             Counted::BrokenInvariants => failover::of_violation(session),
             Counted::StoredBytes | Counted::DollarsPerTerabyte => copies::of_size(session),
             Counted::BackupBytes => backups::of_size(session),
+            Counted::LostByRestore => backups::of_restore(session, RecoveryMeasure::DataLost),
+            Counted::DifferingFiles => {
+                session.ledger().rows.iter().find_map(|row| copies::of_divergence(session, &row.name))
+            }
             _ => None,
         },
         _ => None,

@@ -25,6 +25,13 @@ pub(super) fn of(session: &Session, file: Option<&str>) -> Option<String> {
     of_copies(session, &row, &write).or_else(|| Some(reason(&row)))
 }
 
+/// Why the first file that lacks the `expected` verdict has its own. If all have it, this is about the first file.
+pub(super) fn of_verdict(session: &Session, file: Option<&str>, expected: Verdict) -> Option<String> {
+    let mut rows = session.ledger().rows;
+    rows.retain(|row| file.is_none_or(|file| row.name == file));
+    rows.iter().find(|row| row.verdict != expected).or(rows.first()).map(reason)
+}
+
 fn of_unwritten(session: &Session, file: Option<&str>) -> Option<String> {
     let mut rows = session.ledger().rows;
     rows.retain(|row| file.is_none_or(|file| row.name == file));
@@ -46,6 +53,9 @@ fn of_unwritten(session: &Session, file: Option<&str>) -> Option<String> {
 /// The ledger's first sentence. Its later ones give advice, which a challenge may not allow.
 fn reason(row: &LedgerRow) -> String {
     let reason = first_sentence(&row.reason);
+    if let Some(rest) = reason.strip_prefix("Its only copy ") {
+        return format!("The only copy of {} {rest}.", row.name);
+    }
     let begins_with_version = row.acknowledged.is_some_and(|version| reason.starts_with(&version.to_string()));
     if begins_with_version { format!("{} {reason}.", row.name) } else { format!("{reason}.") }
 }

@@ -1,6 +1,10 @@
-//! Every missed goal of the built-in challenges begins with its cause.
+//! A missed goal begins with its cause, in the built-in challenges and in a teacher's own.
 
 use std::fmt::Write as _;
+use std::sync::Arc;
+
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 use super::first_sentence;
 use crate::{BUILT_IN, Exercise, Kind, Submission, grade};
@@ -100,4 +104,62 @@ fn no_feedback_says_how_many_servers_the_website_needs() {
         assert_eq!((fewest.id.as_str(), fewest.score), ("fewest", 0));
         assert!(!fewest.told().contains("three") && !fewest.told().contains("is met"), "{fewest:?}");
     }
+}
+
+/// The cause of a goal's result at the end of a run with one file.
+fn cause_of(goal: &str, setup: &str) -> Option<String> {
+    let text = format!("version = 2\nuntil = '4 s'\nexpect = [{{ {goal} }}]\n{setup}");
+    let file = if setup.contains("files") { "" } else { "files = [{ name = 'a', text = 'x' }]" };
+    let scenario = Arc::new(Scenario::parse("own.toml", &format!("{text}\n{file}")).unwrap());
+    let mut session = Session::new(&scenario, 1);
+    session.advance(session.start() + scenario.until);
+    super::of(&session, &scenario.expectations[0].condition)
+}
+
+const KILL_S1: &str = "at = [{ time = '1 s', kill = 'S1' }]";
+const KILL_S3: &str = "at = [{ time = '1 s', kill = 'S3' }]";
+
+#[test]
+fn a_file_that_should_be_safe_gets_no_reassurance() {
+    let files = "files = [{ name = 'a', text = 'x' }, { name = 'b', text = 'x', copies = 'one server S1' }]";
+    for goal in ["verdict = 'safe'", "file = 'b', verdict = 'safe'"] {
+        assert_eq!(cause_of(goal, files).unwrap(), "The only copy of b is on S1.");
+    }
+}
+
+#[test]
+fn the_primary_is_explained_by_the_last_takeover() {
+    let kills = "at = [{ time = '1 s', kill = 'S1' }, { time = '2 s', kill = 'S2' }]";
+    assert_eq!(cause_of("primary = 'S2'", kills).unwrap(), "S2 was destroyed, so S3 took over.");
+    let switchover = "at = [{ time = '1 s', kill = 'S1' }, { time = '2 s', promote = 'S3' }]";
+    assert_eq!(cause_of("primary = 'S2'", switchover), None);
+    let elected = cause_of("primary = 'S1'", &format!("protocol.name = 'raft'\n{KILL_S1}")).unwrap();
+    assert!(elected.starts_with("S1 was destroyed, so S") && elected.ends_with(" was elected."), "{elected}");
+}
+
+#[test]
+fn a_latency_is_blamed_only_on_a_server_that_took_requests() {
+    let goal = "latency = 'reads', percentile = 100, most = '1 ms'";
+    assert!(cause_of(goal, KILL_S1).unwrap().contains("to notice that S1 was destroyed"));
+    assert_eq!(cause_of(goal, KILL_S3), None);
+    assert_eq!(cause_of(goal, &format!("protocol.name = 'raft'\n{KILL_S1}")), None);
+}
+
+#[test]
+fn a_server_and_the_in_sync_set_have_causes() {
+    assert_eq!(cause_of("server = 'S3', status = 'up'", KILL_S3).unwrap(), "S3 was destroyed at 1 s.");
+    assert_eq!(cause_of("in_sync = ['S1', 'S2', 'S3']", KILL_S3).unwrap(), "S3 was destroyed, so S3 fell out of sync.");
+}
+
+#[test]
+fn each_verdict_of_a_service_has_a_cause() {
+    let cause = |service: &str, plan: &str| {
+        let setup = format!("services = [{{ name = 'web', {service} }}]\n{plan}");
+        cause_of("service = 'web', verdict = 'up'", &setup).unwrap()
+    };
+    assert_eq!(cause("servers = ['S1']", ""), "S1 is a single point of failure.");
+    let down = cause("servers = ['S1']", "at = [{ time = '1 s', crash = 'S1' }]");
+    assert_eq!(down, "Calls to the service fail, because its only instance is down.");
+    let overloaded = cause("servers = ['S1'], capacity = 10, traffic = 20", "");
+    assert!(overloaded.contains("turned away, because it gets 20 calls per second"), "{overloaded}");
 }
