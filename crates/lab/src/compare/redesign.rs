@@ -47,7 +47,7 @@ pub(super) fn with_setting(run: &Session, line: &str) -> Result<Opening, String>
     let sets_it = |timed: &TimedCommand| matches!(&timed.command, Command::SetPolicy { changes } if changes.iter().any(|change| change.key() == key));
     // A script would undo the change, so its commands are then given one by one.
     let (scenario, commands) = if run.scenario().plan.iter().any(sets_it) {
-        (changed(&without_script(run, run.scenario())?, line)?, history(run))
+        (changed(&without_script(run, run.scenario())?, line)?, at_end(run).command_history())
     } else {
         (changed(run.scenario(), line)?, run.commands().to_vec())
     };
@@ -58,10 +58,13 @@ pub(super) fn with_setting(run: &Session, line: &str) -> Result<Opening, String>
 /// The run's clients, files and faults in another cluster.
 pub(super) fn in_cluster(run: &Session, cluster: &Cluster) -> Result<Opening, String> {
     let mut scenario = without_script(run, &cluster.scenario)?;
-    let actions = history(run).into_iter().filter(|timed| !changes_cluster(&timed.command));
+    let whole = at_end(run);
+    let actions = whole.command_history().into_iter().filter(|timed| !changes_cluster(&timed.command));
     let actions = actions.map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(run.start()), ..timed });
     let mut actions: Vec<TimedCommand> = actions.collect();
-    for (file, wanted) in &cluster.copies {
+    // With the same number, the copies also stay on the servers to which the run has moved them.
+    let in_run = copies::wanted(&whole);
+    for (file, wanted) in cluster.copies.iter().filter(|(file, wanted)| in_run.get(*file) != Some(wanted)) {
         copies::set(&mut scenario, &mut actions, file, *wanted)?;
     }
     let own = cluster.changes.iter().map(|command| TimedCommand { at: Time::ZERO, command: command.clone() });
@@ -86,12 +89,12 @@ impl SavedChoice {
     }
 }
 
-/// All commands of a run up to its end, also the planned and the random ones.
-fn history(run: &Session) -> Vec<TimedCommand> {
+/// A run after all its commands, also the planned and the random ones.
+fn at_end(run: &Session) -> Session {
     let mut whole = run.clone();
     whole.seek(whole.end());
     whole.advance(whole.end().max(whole.start() + whole.scenario().until));
-    whole.command_history()
+    whole
 }
 
 /// The clients and initial files of a run, on the servers of `cluster`.

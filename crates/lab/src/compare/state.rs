@@ -152,7 +152,8 @@ impl ComparisonState {
 
     /// None until it is ready.
     pub(crate) fn address(&self) -> Option<Address> {
-        self.arena.as_ref().filter(|_| self.is_ready()).map(|arena| Address::of(&arena.comparison))
+        let skipped = self.opened.each_ref().map(|run| run.as_ref().map_or(0, |run| run.skipped));
+        self.arena.as_ref().filter(|_| self.is_ready()).map(|arena| Address::of(&arena.comparison, skipped))
     }
 
     /// The run from which the comparison was opened.
@@ -170,8 +171,11 @@ impl ComparisonState {
         self.run(side.other()).unwrap_or(&self.here)
     }
 
+    /// The number of actions that one side didn't meet. A planned one counts unless both sides refused it.
     pub(crate) fn skipped(&self, side: Side) -> usize {
-        self.opened[side as usize].as_ref().map_or(0, |run| run.skipped)
+        let Some(own) = &self.opened[side as usize] else { return 0 };
+        let other = self.opened[side.other() as usize].as_ref().map_or(0, |run| run.skipped + run.session.refused());
+        own.skipped + own.session.refused().saturating_sub(other)
     }
 
     pub(crate) fn is_playing(&self) -> bool {
@@ -343,7 +347,11 @@ impl ComparisonState {
             self.opening = Some(opening);
             return Ok(None);
         };
-        Ok(Some(SideRun { session, skipped: refused }))
+        let before_sharing = match (self.pick(side), &self.origin) {
+            (Pick::Link(link), Some(origin)) => origin.skipped_in(link),
+            _ => 0,
+        };
+        Ok(Some(SideRun { session, skipped: before_sharing + refused }))
     }
 
     /// Starts opening the chosen run.

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::sim::Content;
+use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, CopyCount};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
@@ -39,7 +40,7 @@ fn with_a_loss() -> Lab {
     while session.metrics().writes.ok < 3 {
         session.advance(session.now() + replicarium_engine::sim::Span::from_micros(200));
     }
-    lab.send(Act::Apply(Command::Kill { server: replicarium_engine::sim::ServerId(1) }));
+    lab.send(Act::Apply(Command::Kill { server: ServerId(1) }));
     lab.play_for(2_000);
     lab
 }
@@ -193,7 +194,40 @@ fn the_cluster_of_an_example_meets_a_script_and_counts_the_faults_that_it_cannot
     assert!(comparison(&lab).labels()[1].starts_with("Primary"));
     assert_same_actions(&lab);
     // Raft has no coordinator to cut off.
-    assert!(comparison(&against("split-brain", "raft-election")).skipped(Side::B) > 0);
+    let lab = against("split-brain", "raft-election");
+    let skipped = comparison(&lab).skipped(Side::B);
+    assert!(skipped > 0);
+    assert_eq!(Side::BOTH.map(|side| comparison(&shared(&lab)).skipped(side)), [0, skipped]);
+}
+
+#[test]
+fn a_planned_fault_that_only_one_side_refuses_is_counted() {
+    let with_plan = |first: &str| {
+        let plan = format!("at = [{{ time = '1 s', kill = '{first}' }}, {{ time = '2 s', crash = 'S2' }}]");
+        Arc::new(Scenario::parse("plan.toml", &format!("version = 2\nuntil = '3 s'\n{plan}")).unwrap())
+    };
+    for (killed, skipped) in [(["S1", "S2"], [0, 1]), (["S2", "S2"], [0, 0])] {
+        let mut lab = Lab::with_scenario("at-work");
+        lab.send(Act::Compare(Move::BeforeAndAfter(killed.map(with_plan))));
+        assert_eq!(Side::BOTH.map(|side| comparison(&lab).skipped(side)), skipped);
+    }
+}
+
+#[test]
+fn a_run_and_its_own_saved_cluster_lose_the_same_moved_copy() {
+    let mut lab = Lab::with_scenario("free-play");
+    let copies = CopyCount::Exactly(1);
+    lab.send(Act::Apply(Command::SetCopies { file: "draft.txt".to_owned(), copies, server: Some(ServerId(2)) }));
+    lab.play_for(2_000);
+    lab.kill(2);
+    lab.play_for(1_000);
+    let saved = lab.runs.branches().to_bytes();
+    lab.send(Act::Compare(Move::Open));
+    lab.send(Act::Compare(Move::SavedRead(Side::B, "saved".to_owned(), Ok(saved))));
+    for side in Side::BOTH {
+        let rows = comparison(&lab).opposite(side).ledger().rows;
+        assert!(rows.iter().any(|row| row.verdict == Verdict::LostAcknowledged), "{}", summary(&lab));
+    }
 }
 
 #[test]
