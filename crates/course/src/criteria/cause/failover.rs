@@ -105,8 +105,10 @@ fn of_takeover(session: &Session, takeover: &Event) -> Option<String> {
             None => format!("{successor} won the election for term {epoch}."),
         });
     }
-    // Earlier suspicions may be of replicas, which cause no promotion.
-    let (server, suspicion) = suspicions(session).filter(|(_, event)| is_since(event)).last()?;
+    // The suspicion of a replica causes no promotion.
+    let is_replaced = |suspect: ServerId| previous.is_some_and(|(server, _)| server == suspect);
+    let (server, suspicion) =
+        suspicions(session).filter(|(suspect, event)| is_replaced(*suspect) && is_since(event)).last()?;
     Some(match silence(session, server, &suspicion)? {
         Silence::Failure(failure) => format!("{failure}, so {successor} took over."),
         Silence::FalseAlarm(cause) => {

@@ -131,8 +131,11 @@ fn a_file_that_should_be_safe_gets_no_reassurance() {
 fn the_primary_is_explained_by_the_last_takeover() {
     let kills = "at = [{ time = '1 s', kill = 'S1' }, { time = '2 s', kill = 'S2' }]";
     assert_eq!(cause_of("primary = 'S2'", kills).unwrap(), "S2 was destroyed, so S3 took over.");
-    let switchover = "at = [{ time = '1 s', kill = 'S1' }, { time = '2 s', promote = 'S3' }]";
-    assert_eq!(cause_of("primary = 'S2'", switchover), None);
+    assert_eq!(cause_of("primary = 'S1'", KILL_S1).unwrap(), "S1 was destroyed, so S2 took over.");
+    for killed in ["S1", "S2"] {
+        let switchover = format!("at = [{{ time = '1 s', kill = '{killed}' }}, {{ time = '2 s', promote = 'S3' }}]");
+        assert_eq!(cause_of("primary = 'S2'", &switchover), None);
+    }
     let elected = cause_of("primary = 'S1'", &format!("protocol.name = 'raft'\n{KILL_S1}")).unwrap();
     assert!(elected.starts_with("S1 was destroyed, so S") && elected.ends_with(" was elected."), "{elected}");
 }
