@@ -78,7 +78,10 @@ fn emit(act: &Callback<Act>, message: Act) {
 fn on_key(act: &Callback<Act>, event: &KeyboardEvent, typing: &Typing) {
     if let Some(exercise) = dom::find("main.lesson") {
         press_next(event, &exercise);
-        press_undo(event, &exercise);
+        // A challenge has no Redo, so a key that is held down must not take back the whole attempt.
+        if !event.repeat() {
+            press_undo(event, &exercise);
+        }
     }
     // Shortcuts are off behind a dialog and in a lesson.
     if event.alt_key() || event.default_prevented() || dom::exists("dialog[open], main.lesson") {
