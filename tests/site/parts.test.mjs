@@ -173,6 +173,22 @@ test("the lab, a challenge and the editor wait visibly for their own part, and c
   }
 });
 
+test("a challenge keeps its result through a visit in which the grader can't be loaded", labOptions, async () => {
+  const site = await gatedSite();
+  site.answerWith(200);
+  const page = await visit(`${site.origin}/?variant=first#/course/how-long-it-waits`);
+  await page.getByTestId("answer-sum").click();
+  await page.getByTestId("lock-wait").click();
+  await page.getByTestId("grade").waitFor();
+  site.answerWith(503);
+  await page.reload();
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  site.answerWith(200);
+  await page.reload();
+  await page.getByTestId("grade").waitFor();
+  await page.context().close();
+});
+
 test("a challenge that waits for the lab can return to the simple view", labOptions, async () => {
   const site = await gatedSite();
   site.answerWith(200);

@@ -215,12 +215,18 @@ impl Opened {
         draft.step = self.reached;
         draft.hints = self.hints;
         // A lesson explains its answers one by one instead.
-        draft.graded = self.exercise.is_challenge() && self.is_unchanged_since_submission(session);
+        draft.graded =
+            self.exercise.is_challenge() && (self.awaits_regrade() || self.is_unchanged_since_submission(session));
         draft.picked.clone_from(&self.picked);
         draft.picked.retain(|question, _| !self.answers.contains_key(question));
         draft.answers.clone_from(&self.answers);
         draft.attempt = attempt.unwrap_or_default();
         (self.saved_draft.as_ref() != Some(&draft)).then_some(draft)
+    }
+
+    /// Whether it was graded before, and the grader has not arrived since it was opened again.
+    fn awaits_regrade(&self) -> bool {
+        self.is_regrade && self.last_submission.is_none()
     }
 
     /// Whether the current step judges answers or takes a submission.
