@@ -67,8 +67,12 @@ pub(super) fn moment(has_passed: bool, now: &Situation<'_>, memory: &mut Memory)
     if let Some(advice) = restore_rules(service, now) {
         return Moment::off_script(advice);
     }
-    if has_passed && verdict.serves_all() && verdict.row.single_points.is_empty() {
-        let kills = memory.kills.get_or_insert_with(|| kill_each(now.session));
+    if has_passed
+        && verdict.serves_all()
+        && verdict.row.single_points.is_empty()
+        && let kills = memory.kills.get_or_insert_with(|| kill_each(now.session))
+        && kills.iter().all(|kill| kill.trouble.is_none())
+    {
         let evidence = Evidence {
             samples: kills.iter().map(|kill| kill.sample.clone()).collect(),
             are_tests: true,
