@@ -17,11 +17,9 @@ pub(super) fn of_restore(session: &Session, measure: RecoveryMeasure) -> Option<
     let backup = session.scenario().backups().into_iter().find(|backup| backup.name == recovery.backup)?;
     let point = session.start() + recovery.point;
     if measure == RecoveryMeasure::DataLost && recovery.finished.is_some() {
-        let source = if backup.log_archive.is_some() { "archived log ended at" } else { "last snapshot was from" };
-        return Some(format!(
-            "The backup's {source} {}, so the restore lost every later write.",
-            clock(session, point)
-        ));
+        let state = clock(session, point);
+        let sentence = format!("The restore used the backup's state from {state}, so it lost the later writes.");
+        return (recovery.lost_writes > 0).then_some(sentence);
     }
     let is_snapshot =
         |event: &Event| matches!(&event.kind, EventKind::BackupTaken { backup, .. } if *backup == recovery.backup);

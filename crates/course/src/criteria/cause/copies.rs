@@ -24,7 +24,7 @@ pub(super) fn of_count(session: &Session, name: &str) -> Option<String> {
     };
     let name = &write.name;
     if !lacking.is_empty() {
-        let has_missed = lacking.iter().all(|server| write.stored_at(session, *server).is_none());
+        let has_missed = lacking.iter().all(|server| write.has_missed(session, *server));
         return has_missed.then(|| format!("{} never stored a {piece} of {name}.", listed(&lacking)));
     }
     let was_stopped = |server: &ServerId| events(session).any(|event| stopped(&event) == Some(*server));
@@ -48,9 +48,10 @@ pub(super) fn of_health(session: &Session, name: &str, server: ServerId) -> Opti
         EventKind::CopyRotted { server: on, file, .. } | EventKind::RotRepaired { server: on, file, .. } => {
             (on, file) == (server, row.file)
         }
-        EventKind::FullCopyTaken { server: on, .. }
-        | EventKind::ServerKilled { server: on }
-        | EventKind::DiskWiped { server: on } => on == server,
+        EventKind::FullCopyTaken { server: on, group, .. } => {
+            on == server && session.world().group_of(row.file) == Some(group)
+        }
+        EventKind::ServerKilled { server: on } | EventKind::DiskWiped { server: on } => on == server,
         _ => false,
     });
     let Some(change) = change else {
@@ -97,11 +98,13 @@ pub(super) fn of_contents(session: &Session, name: &str, server: ServerId) -> Op
             "{server} keeps {siblings} concurrent versions of {name} as siblings, and never adds them up."
         ));
     }
-    let write = Write::last(session, Some(name)).filter(|write| write.stored_at(session, server).is_none())?;
+    let write = Write::last(session, Some(name)).filter(|write| write.has_missed(session, server))?;
     let Write { name, origin, .. } = &write;
+    // Where sites pass updates on, a loss on the way to another server can be the cause.
+    let is_on_route = |to: NodeId| to == server.into() || !session.description().has_leader();
     let dead_end = events(session).find_map(|event| match event.kind {
         EventKind::MessageLost { from, to, cargo, reason, .. }
-            if cargo.file == Some(write.file) && event.at >= write.at =>
+            if cargo.file == Some(write.file) && event.at >= write.at && is_on_route(to) =>
         {
             match reason {
                 LossReason::ReceiverDown => Some(format!("{from} sent it to {to}, which was down")),

@@ -7,7 +7,7 @@ use replicarium_engine::text::{counted, listed};
 use replicarium_engine::world::{Event, EventKind, LossReason, MAIN_GROUP, MessageKind, Role, ServerStatus};
 use replicarium_session::Session;
 
-use super::run::{clock, events, failure, first_sentence, leader, stopped};
+use super::run::{clock, events, failure, first_sentence, leader, returned, stopped};
 
 /// The servers that have taken over since the learner entered, each with its event.
 fn takeovers(session: &Session) -> impl DoubleEndedIterator<Item = (ServerId, Event)> {
@@ -160,10 +160,11 @@ fn of_no_promotion(session: &Session) -> Option<String> {
 }
 
 pub(super) fn of_primaries(session: &Session) -> Option<String> {
-    let Some((successor, _)) = takeovers(session).next_back() else { return of_no_promotion(session) };
+    let Some((successor, takeover)) = takeovers(session).next_back() else { return of_no_promotion(session) };
     let view = session.view();
     let role = leader(session);
-    if let Some(old) = view.servers.iter().find(|server| server.role == Role::Primary && server.id != successor) {
+    let replaced = previous_takeover(session, &takeover).map(|(server, _)| server).filter(|old| *old != successor);
+    if let Some(old) = view.servers.iter().find(|server| server.role == Role::Primary && Some(server.id) == replaced) {
         return Some(format!("{successor} became {role}, and {} never learned that it was replaced.", old.id));
     }
     let stepped_down = events(session).rev().find_map(|event| match event.kind {
@@ -178,20 +179,23 @@ pub(super) fn of_primaries(session: &Session) -> Option<String> {
     Some(format!("{old} learned{source} that it was replaced, and stepped down at {}.", clock(session, event.at)))
 }
 
-/// What requests had to wait for after the first failure of a server that they needed.
+/// What requests had to wait for after the first lasting failure of a server that they needed.
 pub(super) fn of_wait(session: &Session) -> Option<String> {
     if !session.settings().needs_coordinator() {
         return None;
     }
-    let mut stops = events(session).filter_map(|event| Some((stopped(&event)?, event)));
-    let (server, stop) = stops.find(|(server, stop)| takes_requests(session, *server, stop.at))?;
-    let failure = failure(session, &stop)?;
-    Some(match suspicions(session).find(|(suspect, event)| *suspect == server && event.at >= stop.at) {
-        Some((_, event)) => {
-            let delay = shown(event.at.since(stop.at));
-            format!("The coordinator needed {delay} to notice that {failure}, and requests had to wait for that.")
-        }
-        None => format!("{failure}, and the coordinator never noticed."),
+    let stops = events(session).filter_map(|event| Some((stopped(&event)?, event)));
+    let mut needed = stops.filter(|(server, stop)| takes_requests(session, *server, stop.at));
+    needed.find_map(|(server, stop)| {
+        let failure = failure(session, &stop)?;
+        let ends = |event: &Event| event.kind == EventKind::Suspected { server } || returned(event) == Some(server);
+        let Some(end) = events(session).find(|event| event.id > stop.id && ends(event)) else {
+            return Some(format!("{failure}, and the coordinator never noticed."));
+        };
+        let delay = shown(end.at.since(stop.at));
+        let sentence =
+            format!("The coordinator needed {delay} to notice that {failure}, and requests had to wait for that.");
+        returned(&end).is_none().then_some(sentence)
     })
 }
 

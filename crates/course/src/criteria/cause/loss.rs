@@ -127,7 +127,11 @@ impl Loss<'_> {
             Claim::Shards { left, .. } => Some(*left),
             _ => None,
         })?;
-        let stored = counted((left + self.lost_by(|_| true).len()) as u64, "shard");
+        let stored = left + self.lost_by(|_| true).len();
+        if stored >= self.row.copies.len() {
+            return Some(format!("Rebuilding {write} takes {needed} shards, and too few were left after {end}."));
+        }
+        let stored = counted(stored as u64, "shard");
         Some(format!(
             "{write} was stored as only {stored}, and rebuilding it takes {needed}, so it was lost when {end}."
         ))

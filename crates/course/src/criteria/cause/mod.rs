@@ -94,11 +94,13 @@ fn of(session: &Session, condition: &Condition) -> Option<String> {
         Condition::Recovery { measure, .. } => backups::of_restore(session, *measure),
         Condition::Restorable { file, .. } => backups::of_restorable(session, file),
         Condition::Count { counted: Counted::Servers, most, .. } => copies::of_server_count(session, (*most)?),
-        Condition::Count { counted, .. } => match counted {
+        Condition::Count { counted, least, .. } => match counted {
             Counted::LostFiles => of_file(None),
             Counted::StaleReads => reads::of_staleness(session),
             Counted::CorruptReads => reads::of_corruption(session),
-            Counted::Done | Counted::Refused | Counted::Unknown => requests::of_last_failure(session),
+            // A failure explains only why too few requests succeeded.
+            Counted::Done if least.is_some() => requests::of_last_failure(session),
+            Counted::Refused | Counted::Unknown => requests::of_last_counted(session, *counted),
             Counted::Promotions => failover::of_promotion(session),
             Counted::Suspicions => failover::of_suspicion(session),
             Counted::BrokenInvariants => failover::of_violation(session),

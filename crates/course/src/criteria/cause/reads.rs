@@ -105,7 +105,9 @@ fn last(session: &Session, name: Option<&str>) -> Result<Read, Option<String>> {
     let read = Read::all(session, name).pop().filter(|read| failed.is_none_or(|(_, at)| at < read.end.at));
     read.ok_or_else(|| match failed {
         Some((operation, at)) => why(session, operation, at),
-        None => Some("No client completed a read.".to_owned()),
+        None => {
+            Some(format!("No client completed a read{}.", name.map(|name| format!(" of {name}")).unwrap_or_default()))
+        }
     })
 }
 
@@ -159,7 +161,8 @@ pub(super) fn of_order(session: &Session, file: Option<&str>) -> Option<String> 
         return None;
     }
     let Some(write) = Write::last(session, file) else {
-        return Some("No server received a write, so every read returned the same version.".to_owned());
+        let to_file = file.map(|file| format!(" to {file}")).unwrap_or_default();
+        return Some(format!("No server received a write{to_file}, so every read returned the same version."));
     };
     let Write { name, origin, .. } = &write;
     let last = reads.iter().rfind(|read| (read.file, read.version) == (write.file, Some(write.version)));

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use replicarium_engine::sim::{NodeId, OperationId, ServerId, Time};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Event, EventKind, OperationKind};
-use replicarium_scenario::Condition;
+use replicarium_scenario::{Condition, Counted};
 use replicarium_session::Session;
 
-use super::run::{Write, clock, events, failure, leader, stopped, why};
+use super::run::{Write, clock, events, failure, leader, new_leader, stopped, why};
 
 pub(crate) fn failed_operation(event: &Event) -> Option<OperationId> {
     match event.kind {
@@ -36,6 +36,17 @@ pub(crate) fn excess_ack(session: &Session, condition: &Condition) -> Option<(Op
 pub(super) fn of_last_failure(session: &Session) -> Option<String> {
     let (operation, at) = events(session).rev().find_map(|event| Some((failed_operation(&event)?, event.at)))?;
     why(session, operation, at)
+}
+
+/// Why the last request that was refused, or whose outcome is unknown, ended that way.
+pub(super) fn of_last_counted(session: &Session, counted: Counted) -> Option<String> {
+    let is_counted = |event: &Event| match event.kind {
+        EventKind::OperationRefused { .. } => counted == Counted::Refused,
+        EventKind::OperationUnknown { .. } => counted == Counted::Unknown,
+        _ => false,
+    };
+    let failure = events(session).rfind(is_counted)?;
+    why(session, failed_operation(&failure)?, failure.at)
 }
 
 /// Why the last write to a file that failed did so.
@@ -71,16 +82,14 @@ pub(super) fn of_ack(session: &Session, write: OperationId) -> Option<String> {
     }
     let origin = Write::of(session, write)?.origin;
     let role = leader(session);
-    let is_promotion = |event: &&Event| {
-        event.at > session.start() && matches!(event.kind, EventKind::BecamePrimary { server, .. } if server == origin)
-    };
+    let is_promotion = |event: &&Event| event.at > session.start() && new_leader(session, file, event) == Some(origin);
     if let Some(promotion) = earlier.iter().rfind(is_promotion) {
         let stop = earlier.iter().rfind(|event| event.id < promotion.id && stopped(event).is_some());
         let after = stop.and_then(|stop| failure(session, stop)).map(|failure| format!(" after {failure}"));
         return Some(format!("{origin} took over as {role}{}, and acknowledged {name}.", after.unwrap_or_default()));
     }
     let in_sync = earlier.iter().rev().find_map(|event| match &event.kind {
-        EventKind::InSyncChanged { servers, .. } => Some(servers),
+        EventKind::InSyncChanged { group, servers } if session.world().group_of(file) == Some(*group) => Some(servers),
         _ => None,
     });
     let members = session.ledger().rows.into_iter().find(|row| row.file == file)?.copies;

@@ -63,6 +63,20 @@ pub(super) fn stopped(event: &Event) -> Option<ServerId> {
     }
 }
 
+/// The server that an event brings back.
+pub(super) fn returned(event: &Event) -> Option<ServerId> {
+    match event.kind {
+        EventKind::ServerRestarted { server, .. } | EventKind::ServerResumed { server } => Some(server),
+        _ => None,
+    }
+}
+
+/// The server that an event makes the leader of this file.
+pub(super) fn new_leader(session: &Session, file: FileId, event: &Event) -> Option<ServerId> {
+    let EventKind::BecamePrimary { server, group, .. } = event.kind else { return None };
+    (session.world().group_of(file) == Some(group)).then_some(server)
+}
+
 /// A failure as a clause. It names all servers that failed in the same way at that moment.
 pub(super) fn failure(session: &Session, event: &Event) -> Option<String> {
     let is_alike = |other: &&Event| other.at == event.at && discriminant(&other.kind) == discriminant(&event.kind);
@@ -102,6 +116,19 @@ impl Write {
         Self::last_until(session, name, session.now())
     }
 
+    /// The last write that was acknowledged since the learner entered, to this file or to any.
+    pub fn last_acknowledged(session: &Session, name: Option<&str>) -> Option<Self> {
+        let acknowledged = events(session).filter_map(|event| match event.kind {
+            EventKind::OperationDone { operation, file, .. }
+                if name.is_none_or(|name| session.file_name(file) == name) =>
+            {
+                Some(operation)
+            }
+            _ => None,
+        });
+        Self::of(session, acknowledged.max()?)
+    }
+
     /// Like [`Self::last`], up to this time.
     pub fn last_until(session: &Session, name: Option<&str>, until: Time) -> Option<Self> {
         let is_of_file = |write: &Self| name.is_none_or(|name| session.file_name(write.file) == name);
@@ -125,6 +152,14 @@ impl Write {
     pub fn stored_at(&self, session: &Session, on: ServerId) -> Option<Time> {
         let is_stored = |event: &Event| matches!(event.kind, EventKind::UpdateOnDisk { server, operation, .. } if (server, operation) == (on, self.operation));
         events(session).find(is_stored).map(|event| event.at)
+    }
+
+    /// Whether a server can't have had it: it never stored it, and took no full copy afterwards.
+    pub fn has_missed(&self, session: &Session, on: ServerId) -> bool {
+        let is_full_copy =
+            |event: &Event| matches!(event.kind, EventKind::FullCopyTaken { server, .. } if server == on);
+        self.stored_at(session, on).is_none()
+            && !events(session).any(|event| event.at >= self.at && is_full_copy(&event))
     }
 
     /// When its client got the ack.

@@ -7,11 +7,12 @@ use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::Session;
 
-use super::run::{Write, events, failure, first_sentence, having, is_up, leader, row, stopped, subject};
+use super::run::{Write, events, failure, first_sentence, having, is_up, leader, new_leader, row, stopped, subject};
 
 /// Why the last write to this file, or to any, is not lost.
 pub(super) fn of(session: &Session, file: Option<&str>) -> Option<String> {
-    let Some(write) = Write::last(session, file) else { return of_unwritten(session, file) };
+    let write = Write::last_acknowledged(session, file).or_else(|| Write::last(session, file));
+    let Some(write) = write else { return of_unwritten(session, file) };
     let row = row(session, session.file_name(write.file))?;
     if write.acknowledged_at(session).is_none() {
         return Some(format!(
@@ -118,20 +119,18 @@ fn of_copies(session: &Session, row: &LedgerRow, write: &Write) -> Option<String
 
 fn without_failure(session: &Session, write: &Write, holders: &[ServerId]) -> String {
     let Write { name, origin, .. } = write;
-    let successor = events(session).find_map(|event| match event.kind {
-        EventKind::BecamePrimary { server, .. } if server != *origin && event.at > write.at => Some(server),
-        _ => None,
-    });
+    let new_leader = |event: &Event| new_leader(session, write.file, event);
+    let later = events(session).filter(|event| event.at > write.at);
+    let successor = later.filter_map(|event| new_leader(&event)).find(|server| server != origin);
     let role = leader(session);
-    let took_over = events(session).any(|event| {
-        event.at > session.start() && matches!(event.kind, EventKind::BecamePrimary { server, .. } if server == *origin)
-    });
+    let took_over = events(session).any(|event| event.at > session.start() && new_leader(&event) == Some(*origin));
+    let has_failed = events(session).any(|event| stopped(&event) == Some(*origin));
     match successor {
         Some(server) if holders.contains(&server) => format!("The new {role}, {server}, has {name}, so it survived."),
         None if took_over && holders.contains(origin) => {
             format!("{name} went to {origin}, which was {role} after the failover and still has it.")
         }
-        None if holders.contains(origin) && session.description().has_leader() => {
+        None if !has_failed && holders.contains(origin) && session.description().has_leader() => {
             format!("{origin} never failed and remained {role}, so it still has {name}.")
         }
         _ => format!("{name} is still on {}, so it is not lost.", listed(holders)),

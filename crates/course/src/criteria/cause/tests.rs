@@ -166,3 +166,44 @@ fn each_verdict_of_a_service_has_a_cause() {
     let overloaded = cause("servers = ['S1'], capacity = 10, traffic = 20", "");
     assert!(overloaded.contains("turned away, because it gets 20 calls per second"), "{overloaded}");
 }
+
+#[test]
+fn a_short_pause_is_not_blamed_for_a_later_wait() {
+    let plan =
+        "at = [{ time = '1 s', pause = 'S1' }, { time = '1.02 s', resume = 'S1' }, { time = '3 s', kill = 'S1' }]";
+    let cause = cause_of("latency = 'reads', percentile = 100, most = '1 ms'", plan).unwrap();
+    assert!(cause.contains(" ms to notice that S1 was destroyed"), "{cause}");
+}
+
+#[test]
+fn a_missing_update_is_blamed_on_its_own_route() {
+    let plan = "at = [{ time = '3.95 s', crash = 'S2' }, { time = '3.95 s', cut = ['S1', 'S3'] }, \
+                { time = '3.95 s', write = { file = 'a', text = 'y' } }]";
+    let cause = cause_of("file = 'a', server = 'S3', version = 2", plan).unwrap();
+    assert_eq!(cause, "a v2 never reached S3, because the link from S1 to S3 was cut.");
+}
+
+#[test]
+fn a_write_that_had_every_shard_is_not_called_incomplete() {
+    let setup = "protocol.name = 'erasure'\ncluster.servers = 6\n\
+                 at = [{ time = '1 s', kill = 'S1' }, { time = '1 s', kill = 'S2' }, { time = '1 s', kill = 'S3' }]";
+    let cause = cause_of("verdict = 'safe'", setup).unwrap();
+    assert!(cause.starts_with("Rebuilding a v1 takes 4 shards, and too few were left"), "{cause}");
+}
+
+#[test]
+fn a_restore_that_lost_nothing_is_not_blamed() {
+    let write = "write = { file = 'a', text = 'y' }";
+    let snapshot = "snapshot = 'vault'";
+    let restore = |first: &str, second: &str| {
+        let plan =
+            format!("{{ time = '1 s', {first} }}, {{ time = '2 s', {second} }}, {{ time = '3 s', restore = 'vault' }}");
+        let setup = format!("backups = [{{ name = 'vault' }}]\nat = [{plan}]");
+        cause_of("count = 'writes lost by the restore', at_most = 0", &setup)
+    };
+    assert_eq!(restore(write, snapshot), None);
+    assert_eq!(
+        restore(snapshot, write).unwrap(),
+        "The restore used the backup's state from 1 s, so it lost the later writes."
+    );
+}
