@@ -188,9 +188,9 @@ impl<'a> Collector<'a> {
         self.note(sentence.to_owned());
     }
 
-    /// Reports what is wrong with the server now. The first such fault leads the answer.
+    /// Reports what is wrong with the server now. The first such fault leads the answer, and the worst gives the kind.
     pub fn present_fault(&mut self, kind: FaultKind, sentence: &str) {
-        self.fault_kind.get_or_insert(kind);
+        self.fault_kind = Some(self.fault_kind.map_or(kind, |known| known.min(kind)));
         self.present_fault.get_or_insert_with(|| sentence.to_owned());
         self.difference(sentence);
     }

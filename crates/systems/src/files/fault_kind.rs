@@ -3,8 +3,9 @@
 use crate::system::System;
 
 /// What kind of fault a server's status shows. Unlike the fault's sentence, it says nothing about the server.
+/// The worst kind comes first.
 #[doc(hidden)]
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum FaultKind {
     /// Commits wait for replicas that can't answer.
@@ -13,12 +14,12 @@ pub enum FaultKind {
     RefusedWrites,
     /// There is no primary or no majority, or an alarm.
     NoLeader,
-    /// Every replica lags.
-    Lag,
-    /// Some data has too few current copies.
-    MissingCopies,
     /// A write to disk has failed.
     DiskError,
+    /// Some data has too few current copies.
+    MissingCopies,
+    /// Every replica lags.
+    Lag,
 }
 
 impl FaultKind {

@@ -75,11 +75,13 @@ pub(super) fn extract<'a>(file: &'a File<'a>, lines: &[Line<'a>]) -> Option<Extr
         extract.warn(weakest.line, "The answer is for this keyspace, which has the fewest replicas.");
     }
     if let Some(Placement { line, factor, nodes }) = placements.iter().find(|one| one.factor > one.nodes) {
-        let level = if *nodes > factor / 2 { "ALL" } else { "QUORUM" };
+        let has_quorum = *nodes > factor / 2;
+        let level = if has_quorum { "ALL" } else { "QUORUM" };
+        let kind = if has_quorum { FaultKind::MissingCopies } else { FaultKind::RefusedWrites };
         let problem = format!(
             "A keyspace has a replication factor of {factor} but nodes for only {nodes}, so {level} can't be met"
         );
-        report_stalled(FaultKind::MissingCopies, *line, &problem, &mut extract);
+        report_stalled(kind, *line, &problem, &mut extract);
     }
     Some(extract)
 }

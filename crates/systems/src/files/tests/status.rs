@@ -1,7 +1,7 @@
 //! States that the recordings of real servers in `tests/databases/asked/` lack.
 
 use super::{assert_error, assert_gap, assert_value, read};
-use crate::files::Origin;
+use crate::files::{FaultKind, Origin};
 
 fn postgresql(names: &str, rows: &[&str]) -> String {
     let head = "name|setting|source\nserver_version|16.2 (Debian)|\nfsync|on|\nfull_page_writes|on|\nsynchronous_commit|on|\nin recovery|false|";
@@ -101,6 +101,8 @@ fn cassandra_is_judged_by_its_weakest_keyspace() {
     assert_eq!((reading.observed_version.as_deref(), reading.gaps.len()), (Some("5.0.2"), 0));
     assert_gap(&[("", &status.replace("UN  10.0.0.2", "DN  10.0.0.2"))], "present state");
     assert_gap(&[("", &status.replace("shop | True", "shop | False"))], "no durable writes");
+    let without_quorum = read(&[("", &status.replace("'dc1': '2'", "'dc1': '5'"))]);
+    assert_eq!(without_quorum.fault_kind(), Some(FaultKind::RefusedWrites));
 }
 
 #[test]
@@ -163,6 +165,8 @@ fn a_replica_of_redis_that_replies_can_still_lag() {
     assert!(busy.differences.is_empty() && busy.unknown_lag.is_none(), "{busy:?}");
     assert_eq!(busy.configuration.text("replicas"), "1");
     assert!(status(&info(100, 500), &info(200, 700)).differences[0].contains("Every replica lags"));
+    let also_failing = status(&info(100, 500), &(info(200, 700) + "aof_last_write_status:err\n"));
+    assert_eq!(also_failing.fault_kind(), Some(FaultKind::DiskError));
     assert!(status("", &info(600, 700)).unknown_lag.is_some());
     assert!(status("", &info(700, 700)).unknown_lag.is_none());
 }
