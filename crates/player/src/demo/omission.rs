@@ -7,7 +7,7 @@ use replicarium_scenario::{EXPECTATIONS_LIMIT, StepMoment, StoryStep};
 use replicarium_session::Session;
 use replicarium_stage::words::{list, short_name};
 
-use super::undone::authored_variations;
+use super::undone::{authored_variations, has_own_texts};
 use super::{authored, is_own};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,6 +38,9 @@ impl Omission {
             parts.push("its variations with their steps");
         } else if steps.iter().any(is_of_variation) && !authored::is_as_written(run) {
             parts.push("the steps of its variations");
+        }
+        if has_own_texts(scenario) {
+            parts.push("the titles, notes and answers of its undone runs");
         }
         if steps.iter().any(is_conditional) {
             parts.push("the events and conditions of its steps");

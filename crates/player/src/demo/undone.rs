@@ -19,6 +19,8 @@ use serde::{Deserialize, Serialize};
 use super::{outcome, plan};
 
 const NO_BACKUPS: &str = "[]";
+const NOTE: &str = "The demo takes this run back.";
+const ANSWER: &str = "This is how the run ended before the undo.";
 
 /// Its commands and its outcome are in a scenario's syntax, which stays readable in later releases.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -124,8 +126,8 @@ impl Variation<'_> {
         }
         let settings: Vec<String> = settings.iter().map(|setting| toml_string(setting)).collect();
         let mut text = format!(
-            "\n[[try]]\ntitle = {}\nnote = \"The demo takes this run back.\"\n\
-             answer = \"This is how the run ended before the undo.\"\nundone_from = \"{}\"\nset = [{}]\nexpect = [\n",
+            "\n[[try]]\ntitle = {}\nnote = \"{NOTE}\"\nanswer = \"{ANSWER}\"\n\
+             undone_from = \"{}\"\nset = [{}]\nexpect = [\n",
             toml_string(title),
             exact_span(self.from),
             settings.join(", ")
@@ -153,4 +155,9 @@ pub(super) fn authored_variations(scenario: &Scenario) -> usize {
     };
     let last = scenario.tries.iter().enumerate().rposition(|(index, tried)| !is_exported(index, tried));
     last.map_or(0, |index| index + 1)
+}
+
+/// Whether an undone run that a draft takes over has a note or an answer that an export would not write.
+pub(super) fn has_own_texts(scenario: &Scenario) -> bool {
+    scenario.tries[authored_variations(scenario)..].iter().any(|tried| tried.note != NOTE || tried.answer != ANSWER)
 }

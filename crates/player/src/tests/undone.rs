@@ -277,3 +277,14 @@ fn a_written_story_gets_the_chosen_view_and_keeps_the_rest_of_its_text() {
         assert_eq!(session.steps()[0].conditions.len(), 1);
     }
 }
+
+#[test]
+fn a_note_that_was_written_by_hand_is_not_replaced_in_silence() {
+    let is_reported = |text: &str| {
+        let scenario = Arc::new(replicarium_scenario::Scenario::parse("own.toml", text).unwrap());
+        let omissions = export(&Session::new(&scenario, 1), &Draft::of(&scenario)).unwrap().omissions;
+        omissions.iter().any(|omission| omission.to_string().contains("notes and answers of its undone runs"))
+    };
+    assert!(!is_reported(SAVED));
+    assert!(is_reported(&SAVED.replace("The demo takes this run back.", "The file has one copy.")));
+}
