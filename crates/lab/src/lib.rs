@@ -94,7 +94,7 @@ pub fn mount() {
     let Some(root) = dom::document().and_then(|document| document.get_element_by_id("app")) else {
         return;
     };
-    if let Some(bytes) = handover::take(&dom::fragment()) {
+    if let Some(bytes) = handover::get(&dom::fragment()) {
         return render(root, Some((browser::saved_runs::new_id(), bytes)), true);
     }
     let kept = tab::run_id();

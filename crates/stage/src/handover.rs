@@ -16,14 +16,19 @@ pub fn put(link: &str, runs: &[u8]) -> bool {
     storage().is_some_and(|storage| storage.set_item(KEY, &format!("{link}\n{}", BASE64_STANDARD.encode(runs))).is_ok())
 }
 
-/// Takes out the saved runs that were stored for this link.
+/// The saved runs that were stored for this link.
 #[must_use]
-pub fn take(link: &str) -> Option<Vec<u8>> {
-    let storage = storage()?;
-    let stored = storage.get_item(KEY).ok()??;
-    storage.remove_item(KEY).ok();
+pub fn get(link: &str) -> Option<Vec<u8>> {
+    let stored = storage()?.get_item(KEY).ok()??;
     let (_, runs) = stored.split_once('\n').filter(|(stored_for, _)| *stored_for == link)?;
     BASE64_STANDARD.decode(runs).ok()
+}
+
+/// Call it once the lab can save the runs itself. Until then, a reload needs them.
+pub fn clear() {
+    if let Some(storage) = storage() {
+        storage.remove_item(KEY).ok();
+    }
 }
 
 /// The fragment under which the lab continues this tab's run, if it has one.

@@ -69,6 +69,7 @@ impl Component for Playground {
             _listeners: window_events::listen(&act).into_iter().chain(save_when_hidden(ctx.link())).collect(),
             act,
         };
+        replicarium_stage::handover::clear();
         page.schedule();
         page
     }

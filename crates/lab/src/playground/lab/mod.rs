@@ -191,6 +191,8 @@ impl Lab {
             self.course.store_attempt(self.runs.session());
             return None;
         }
+        // Without the lab's page the run can't have changed, and the address may be a link that is not yet followed.
+        LAB.get()?;
         let task = self.saved_runs.store(self.runs.branches())?;
         self.save_view_settings();
         Some(task)
