@@ -205,8 +205,10 @@ fn takes_requests(session: &Session, server: ServerId, at: Time) -> bool {
     then.seek(at);
     let world = then.world();
     let mut services = world.service_names().filter_map(|name| world.describe_service(name));
-    let mut groups = world.files().filter_map(|file| world.group_status(world.group_of(file)?));
-    groups.any(|group| group.leader == Some(server)) || services.any(|service| service.active.contains(&server))
+    let leads = |id| world.group_of(id).and_then(|group| world.group_status(group)?.leader) == Some(server);
+    world.files().any(leads)
+        || services
+            .any(|service| if service.shares_load { service.servers.contains(&server) } else { leads(service.id) })
 }
 
 /// The first violation of an invariant, or else what became of the elections.

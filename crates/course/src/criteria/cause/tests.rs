@@ -145,6 +145,10 @@ fn a_latency_is_blamed_only_on_a_server_that_took_requests() {
     let goal = "latency = 'reads', percentile = 100, most = '1 ms'";
     assert!(cause_of(goal, KILL_S1).unwrap().contains("to notice that S1 was destroyed"));
     assert_eq!(cause_of(goal, KILL_S3), None);
+    for mode in ["active-standby", "active-active"] {
+        let setup = format!("services = [{{ name = 'web', mode = '{mode}', servers = ['S3', 'S2'] }}]\n{KILL_S3}");
+        assert!(cause_of(goal, &setup).unwrap().contains("to notice that S3 was destroyed"), "{mode}");
+    }
     assert_eq!(cause_of(goal, &format!("protocol.name = 'raft'\n{KILL_S1}")), None);
 }
 
