@@ -370,6 +370,9 @@ fn chip(Props { card, node, member, open, .. }: &Props, chip: &Chip, width: Opti
             let room = if member.is_some() { node.rect.width * 1.9 } else { width.unwrap_or_default() };
             let type_size = BOLD * if node.style.is_roomy() { 13.0 } else { 10.0 };
             let word = if safe_width(chip.word(), type_size) + 30.0 > room { chip.short_word() } else { chip.word() };
+            // Beside a warning, the file's name matters more than its version.
+            let has_room = safe_width(word, type_size) + safe_width(&version, type_size) + 45.0 <= room;
+            let version = if has_room || word == chip.word() { version } else { String::new() };
             html! { <><span class="name" dir="auto">{ name }</span><i>{ word.to_owned() }</i><b>{ version }</b></> }
         }
     };
