@@ -9,9 +9,11 @@ use yew::prelude::*;
 use super::{Move, class};
 use crate::act::Act;
 
-/// The number of lines up to and including the current time, and the number after it.
-const BEFORE: usize = 4;
-const AFTER: usize = 2;
+/// The number of lines up to and including the current time, and the number after it. Two are in sight.
+const BEFORE: usize = 1;
+const AFTER: usize = 3;
+/// How many events of each run are read on either side of the current time. Several can share a line.
+const EVENTS_LIMIT: usize = 16;
 
 /// The events of one millisecond.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,8 +34,7 @@ pub(crate) fn lines(comparison: &Comparison) -> Vec<Line> {
     for side in Side::BOTH {
         let events = comparison.told(side);
         let place = events.partition_point(|happening| happening.at <= now);
-        // Take more events than lines, because several events can share a line.
-        let around = place.saturating_sub(4 * BEFORE)..(place + 4 * AFTER).min(events.len());
+        let around = place.saturating_sub(EVENTS_LIMIT)..(place + EVENTS_LIMIT).min(events.len());
         for happening in events.get(around).unwrap_or_default() {
             let line = line_at(&mut lines, happening.at);
             if comparison.is_difference(side, happening) {

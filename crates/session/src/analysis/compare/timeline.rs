@@ -93,7 +93,7 @@ impl Timeline {
             if can_lose(&event) {
                 suspects.insert(at);
             }
-            if is_notable(&event) {
+            if is_notable(&event) && !session.concerns_nobody(&event) {
                 let signature = signatures.number(&names.signature(session, &event));
                 found.push(Happening {
                     at,
