@@ -268,6 +268,8 @@ impl Game {
 
     /// Repeats the failure in the fixed design, and begins its round.
     fn end_opening(&mut self, session: Session) {
+        let has_later_actions = self.session.given() < self.session.commands().len();
+        let left_out = if has_later_actions { "The fixed run leaves out your later actions." } else { "" };
         self.session = session;
         self.start();
         let Some(fix) = &mut self.applied else { return };
@@ -279,7 +281,7 @@ impl Game {
             [.., before, after] => after.cost.since(&before.cost),
             _ => String::new(),
         };
-        let sentences = [instruction.as_str(), outcome, cost.as_str()];
+        let sentences = [instruction.as_str(), outcome, cost.as_str(), left_out];
         fix.sentences = sentences.into_iter().filter(|one| !one.is_empty()).collect::<Vec<_>>().join(" ");
         self.to_adopt = Some(FixedRun { session: self.session.clone(), instruction, commands: self.commands.clone() });
     }
