@@ -64,6 +64,17 @@ test("a write is lost on a phone by stopping at its ack", () => withLab(PHONE, e
   await lab.assertFitsWidth();
 }));
 
+test("the lab can undo what was done in the simple view", () => withLab(DESKTOP, exercise("lose-an-ok"), async (lab) => {
+  await lab.click("move-write");
+  await clickOnStage(lab, "button-S1");
+  await lab.expectText("allowance", "Faults: 1 of 1");
+  await lab.click("open-lab");
+  await lab.expect("undo", "aria-label", "Undo: kill S1");
+  await lab.click("undo", "close-lab");
+  await lab.expectText("allowance", "Faults: 0 of 1");
+  await lab.expectText("given", "Write");
+}));
+
 test("a failed design is shown its run in steps and is fixed", () => withLab(DESKTOP, exercise("size-the-quorums"), async (lab) => {
   const resolveConflictsBy = (rule) => lab.page.getByTestId("set-protocol-conflicts").locator("button", { hasText: rule }).click();
   await lab.click("hand-in");

@@ -1,5 +1,6 @@
 //! The user's actions in the course.
 
+use replicarium_course::progress::Draft;
 pub(crate) use replicarium_course::progress::Step;
 use replicarium_course::{Course, Outline};
 use replicarium_session::Session;
@@ -105,6 +106,8 @@ pub(crate) enum ExerciseAct {
     Submit,
     /// Restarts the exercise with the same seed.
     Again,
+    /// Returns to the attempt that a restart of the exercise with this ID has discarded.
+    Resume(String, Box<Draft>),
     /// Creates the submission.
     HandIn(Delivery),
     Name(String),

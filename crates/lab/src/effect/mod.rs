@@ -47,6 +47,8 @@ pub(crate) enum Effect {
         session: Box<Session>,
         last_command: Option<Command>,
     },
+    /// Lets *Undo* take back the commands that were given in the simple view.
+    MakeAttemptUndoable,
     /// Returns to the lab's own runs.
     EndAttempt,
     /// Starts a run with another policy, and shows the message.

@@ -23,6 +23,8 @@ use crate::time::tree::BranchRow;
 
 pub(crate) const ROOT_BRANCH_NAME: &str = "original";
 
+const ATTEMPT_NAME: &str = "your attempt";
+
 fn default_session() -> Session {
     let scenario = Arc::new(Scenario::free_play());
     Session::new(&scenario, scenario.seed)
@@ -194,13 +196,31 @@ impl Runs {
     }
 
     pub(crate) fn begin_attempt(&mut self, session: Session, last_command: Option<Command>, out: &mut Effects) {
-        let previous = self.replace(Branches::new(session, "your attempt"));
+        let previous = self.replace(Branches::new(session, ATTEMPT_NAME));
         self.suspended.get_or_insert(previous);
         if let Some(command) = last_command {
             // A command that fails now also failed originally.
             self.branches.apply(command).ok();
         }
         out.close_overlays();
+        out.push(Effect::RunReplaced);
+    }
+
+    /// Gives the attempt's commands again one by one, unless it has steps to undo already.
+    pub(crate) fn make_attempt_undoable(&mut self, out: &mut Effects) {
+        let attempt = self.session();
+        let Some(first) = attempt.commands().first().filter(|_| self.branches.undo_label().is_none()) else { return };
+        let mut start = attempt.clone();
+        start.retrace(&[], first.at, first.at);
+        let mut branches = Branches::new(start, ATTEMPT_NAME);
+        for timed in attempt.commands() {
+            branches.session_mut().advance(timed.at);
+            // It was accepted at the same moment of the same run.
+            branches.apply(timed.command.clone()).ok();
+        }
+        branches.session_mut().advance(attempt.end());
+        branches.session_mut().seek(attempt.now());
+        self.replace(branches);
         out.push(Effect::RunReplaced);
     }
 

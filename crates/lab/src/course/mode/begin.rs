@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_consistency::picture::{Picture, View};
+use replicarium_course::progress::Draft;
 use replicarium_course::{Attempt, Deciding, Exercise, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
@@ -11,11 +12,12 @@ use replicarium_scenario::Scenario;
 use replicarium_session::{Opening, Session};
 
 use super::state::{CourseState, StartingExercise};
+use crate::act::course::ExerciseAct;
 use crate::act::{Act, PlaybackAct, Tab};
 use crate::browser::{dom, embedding};
 use crate::course::CourseAct;
 use crate::course::opened::Opened;
-use crate::effect::{Effect, Effects, Notification, Trigger};
+use crate::effect::{Effect, Effects, Notification, Toast, Trigger};
 use crate::labels::Shared;
 
 /// The initial state of an exercise.
@@ -24,6 +26,8 @@ pub(super) enum InitialState {
     Fresh,
     /// The saved progress.
     Saved,
+    /// The attempt from before a restart.
+    Discarded(Box<Draft>),
     /// A submission from a file.
     Submitted(Submission),
 }
@@ -43,6 +47,10 @@ impl CourseState {
             }
             (InitialState::Saved, Some(draft)) => {
                 opened.restore(draft);
+                attempt = Submission::read("attempt.toml", &draft.attempt).ok();
+            }
+            (InitialState::Discarded(draft), _) => {
+                opened.restore(&draft);
                 attempt = Submission::read("attempt.toml", &draft.attempt).ok();
             }
             (InitialState::Saved, None) | (InitialState::Fresh, _) => {}
@@ -89,6 +97,11 @@ impl CourseState {
         out.notify(Notification::ClearAnnouncements);
         out.focus("[data-testid='exercise'] h1");
         out.dom(show_from_the_top);
+        if let Some(draft) = self.discarded.take() {
+            let resume = move || ExerciseAct::Resume(exercise.id.clone(), Box::new(draft.clone()));
+            let toast = Toast::info("The challenge has restarted.");
+            out.offer(toast, "Undo", move || Act::Course(CourseAct::Exercise(resume())));
+        }
     }
 
     pub(super) fn close_exercise(&mut self, session: &Session, out: &mut Effects) {

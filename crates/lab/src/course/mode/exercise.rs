@@ -48,8 +48,16 @@ impl CourseState {
             (ExerciseAct::Submit, Some(_)) => submit(unapplied, out),
             (ExerciseAct::Again, Some(opened)) => {
                 let exercise = (*opened.exercise).clone();
+                let has_attempt = exercise.is_challenge() && !exercise.kind.is_of_questions();
+                self.discarded = opened.standing.draft().filter(|_| has_attempt).cloned();
                 self.begin_exercise(exercise, InitialState::Fresh, out);
                 out.announce("The exercise has restarted.");
+            }
+            (ExerciseAct::Resume(id, draft), Some(opened)) => {
+                if opened.exercise.id == id {
+                    let exercise = (*opened.exercise).clone();
+                    self.begin_exercise(exercise, InitialState::Discarded(draft), out);
+                }
             }
             (ExerciseAct::HandIn(delivery), Some(_)) => self.deliver_submission(delivery, out),
         }
@@ -91,6 +99,9 @@ impl CourseState {
         out.pause();
         self.is_in_lab = is_in_lab;
         self.hand_over(session);
+        if is_in_lab && self.simple_run.is_none() {
+            out.push(Effect::MakeAttemptUndoable);
+        }
         if let Some(Place::Exercise(id)) = addressed(&dom::fragment()) {
             history::replace_fragment(&if is_in_lab { lab_address(&id) } else { address(Some(&id)) });
         }

@@ -1,6 +1,6 @@
 //! The state of the course: its map, the student's progress, and which exercise is open.
 
-use replicarium_course::progress::Progress;
+use replicarium_course::progress::{Draft, Progress};
 use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Kind, Outline, Submission};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
@@ -35,6 +35,8 @@ pub(super) struct CourseState {
     pub(super) downloaded_unreadable: usize,
     pub(super) starting: Option<StartingExercise>,
     pub(super) opened: Option<Opened>,
+    /// The attempt that *Start over* has discarded, until the new one has begun.
+    pub(super) discarded: Option<Draft>,
     /// The workshop task that is open instead.
     pub(super) workshop: Option<Shared<Exercise>>,
     pub(super) grading: Option<Grading>,
@@ -80,6 +82,7 @@ impl CourseState {
             error: failed.map(LoadError::from),
             starting: None,
             opened: None,
+            discarded: None,
             workshop: None,
             grading: None,
             awaits_grader: false,

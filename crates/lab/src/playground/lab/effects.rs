@@ -52,6 +52,7 @@ impl Lab {
                 }
                 self.runs.begin_attempt(*session, last_command, out);
             }
+            Effect::MakeAttemptUndoable => self.runs.make_attempt_undoable(out),
             Effect::EndAttempt => self.runs.end_attempt(out),
             Effect::StartRerun { session, message } => self.start_rerun(session, message, out),
             Effect::ShowNewCluster => {

@@ -1,10 +1,11 @@
 //! Exercises in the lab.
 
-use replicarium_engine::sim::Span;
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::Command;
 
 use crate::act::compare::Move;
 use crate::act::course::{CourseAct, ExerciseAct};
-use crate::act::{Act, PolicyAct};
+use crate::act::{Act, BranchAct, PolicyAct};
 use crate::playground::lab::Lab;
 
 #[test]
@@ -39,6 +40,8 @@ fn an_attempt_and_the_labs_own_run_are_kept_apart() {
     assert!(!lab.is_up(1), "the attempt is resumed");
     lab.send(Act::Course(CourseAct::Exercise(ExerciseAct::Again)));
     assert!(lab.is_up(1));
+    lab.press_toast_button();
+    assert!(!lab.is_up(1), "the restart is undone");
     lab.send(Act::Course(CourseAct::Leave));
     assert!(!lab.course.is_open());
     assert!(!lab.is_up(2));
@@ -74,4 +77,23 @@ fn a_challenge_starts_paused_and_offers_to_rewind_after_its_end() {
     assert_eq!(lab.clock(), began);
     lab.kill(1);
     assert!(!lab.is_up(1));
+}
+
+#[test]
+fn the_lab_can_undo_each_command_from_the_simple_view() {
+    let mut lab = Lab::with_scenario("at-work");
+    lab.open_exercise("serve-rot");
+    lab.send(Act::Course(CourseAct::InLab(false)));
+    let mut attempt = lab.runs.session().clone();
+    for server in [ServerId(1), ServerId(2)] {
+        attempt.apply(Command::Kill { server }).unwrap();
+        attempt.advance(attempt.now() + Span::from_millis(200));
+    }
+    lab.send(Act::Course(CourseAct::Attempt(Box::new(attempt.clone()))));
+    lab.send(Act::Course(CourseAct::InLab(true)));
+    assert_eq!((lab.runs.session().commands(), lab.runs.session().now()), (attempt.commands(), attempt.now()));
+    for left in [1, 0] {
+        lab.send(Act::Branch(BranchAct::Undo));
+        assert_eq!(lab.runs.session().commands().len(), left);
+    }
 }
