@@ -137,6 +137,8 @@ class Platform {
   #confirmed = {};
   /** Whether a commit since the last confirmed one may have been lost. */
   #isInDoubt = false;
+  /** Whether the last commit was the first after a failure that seemed to work. */
+  #mustRepeat = false;
   /** The length of the shortest extended text that the platform has refused. */
   #refusedLength = Infinity;
   /** The texts that the platform may return without having anything new. It may have truncated them. */
@@ -227,6 +229,11 @@ class Platform {
     return this.#isInDoubt;
   }
 
+  /** @returns {boolean} */
+  get mustRepeat() {
+    return this.#mustRepeat;
+  }
+
   /** Takes the record and the saved text as what the server has when the session starts. */
   startFrom(record, text) {
     const values = { ...this.#version.values(record, 0), "cmi.suspend_data": text };
@@ -243,6 +250,8 @@ class Platform {
     this.#knownTexts = [text ?? "", ...this.#knownTexts.filter((known) => known !== text).slice(0, 1)];
     const values = { ...(standard && { "cmi.suspend_data": standard }), ...this.#version.values(record, ms) };
     const wasInDoubt = this.#isInDoubt;
+    const isRepeat = this.#mustRepeat;
+    this.#mustRepeat = false;
     const { accepted, refusal } = (extension && this.#commitExtended(values, text)) || this.#commit(values);
     this.#isInDoubt = wasInDoubt;
     // If its request fails, and in a hidden tab, Moodle sends a beacon and reports success whether or not it arrives.
@@ -253,6 +262,11 @@ class Platform {
     }
     if (wasInDoubt && wasHidden) {
       throw new Error("this tab is in the background");
+    }
+    // The connection may have come back only after the commit, so it takes one more to be sure.
+    if (wasInDoubt && !isRepeat) {
+      this.#mustRepeat = true;
+      return;
     }
     Object.assign(this.#confirmed, accepted);
     this.#isInDoubt = false;
@@ -367,7 +381,11 @@ async function launch() {
       notice(isOver ? "" : `The learning platform has not saved your latest work (${error.message}). ${advice}`, "platform");
     }
   };
-  const commit = () => attempt(() => platform.report(record, Date.now() - began, text));
+  const commit = () => attempt(async () => {
+    do {
+      await platform.report(record, Date.now() - began, text);
+    } while (platform.mustRepeat && !isOver);
+  });
   let reporting = Promise.resolve();
   let isQueued = false;
   /** Commits once the outcome of the previous commit is known, and plans a retry if this one may be lost. */

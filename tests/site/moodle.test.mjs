@@ -130,3 +130,18 @@ test("Moodle, SCORM 2004: a result arrives although no commit had worked and the
   await moodle.player.unroute("**");
   await assertRecovered(moodle, SCORM_2004);
 });
+
+test("Moodle: a result arrives although the connection came back only just after its commit", async () => {
+  const moodle = await openInMoodle(SCORM_2004, { isDown: true });
+  await takeLesson(moodle.lesson);
+  await hasPassed(moodle, SCORM_2004);
+  await moodle.notice.getByText("has not saved your latest work").waitFor();
+  // A retry has two commits: one restores the confirmed values, and one sends the new ones.
+  let lost = 0;
+  await moodle.player.route("**/commit", (route) => {
+    moodle.server.isDown = false;
+    lost += 1;
+    return lost <= 2 ? route.abort("connectionfailed") : route.continue();
+  });
+  await assertRecovered(moodle, SCORM_2004);
+});
