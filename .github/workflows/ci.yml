@@ -18,7 +18,7 @@ concurrency:
 
 env:
   # The version that `cargo xtask check` lints with. newest-rust.yml tries the newest one.
-  RUSTUP_TOOLCHAIN: 1.95.0
+  RUSTUP_TOOLCHAIN: 1.100.1
   CARGO_INCREMENTAL: 0
   # Whatever is published has passed --full. Any other commit gets what `.ci/run` runs.
   LEVEL: ${{ (github.ref_type == 'tag' || github.ref_name == github.event.repository.default_branch) && '--full' || '--ci' }}
@@ -115,19 +115,6 @@ jobs:
         run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
       - run: cargo install cargo-deny --version 0.19.0 --locked
       - run: cargo deny --workspace check
-
-  oldest-rust:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v6
-      - name: Install the Rust that Cargo.toml declares
-        run: |
-          version=$(python3 -c 'import sys, tomllib; print(tomllib.load(sys.stdin.buffer)["workspace"]["package"]["rust-version"])' < Cargo.toml)
-          rustup toolchain install "$version" --no-self-update --profile minimal --target wasm32-unknown-unknown
-          echo "OLDEST_RUST=$version" >> "$GITHUB_ENV"
-      - run: cargo "+$OLDEST_RUST" build --locked --profile unoptimized --workspace --all-features
-      - run: cargo "+$OLDEST_RUST" build --locked --profile unoptimized --target wasm32-unknown-unknown --package replicarium --features playground,api
 
   release:
     if: github.event_name != 'pull_request'

@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 env:
-  RUSTUP_TOOLCHAIN: 1.95.0
+  RUSTUP_TOOLCHAIN: 1.100.1
   CARGO_INCREMENTAL: 0
   # This also covers the downloads that only an optimized build needs.
   REPLICARIUM_NO_FALLBACK: 1

@@ -42,7 +42,7 @@ jobs:
       run:
         shell: bash
     env:
-      RUSTUP_TOOLCHAIN: 1.95.0
+      RUSTUP_TOOLCHAIN: 1.100.1
       TARGET: ${{ matrix.target }}
     steps:
       - uses: actions/checkout@v6

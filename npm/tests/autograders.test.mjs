@@ -40,7 +40,7 @@ test("Gradescope", (t) => {
   const root = temporaryFolder(t);
   install("gradescope", join(root, "source"));
   // With an older Node, the script would install another one on this machine.
-  if (parseInt(process.versions.node) >= 20) {
+  if (parseInt(process.versions.node) >= 26) {
     execute("bash", [join(root, "source/setup.sh")], { cwd: root });
   } else {
     execute("tar", ["-xzf", TARBALL], { cwd: join(root, "source") });

@@ -9,7 +9,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 /// The first hexadecimal digits of the hash of a value's bytes.
 fn digest(value: &impl Serialize) -> String {
-    let bytes = postcard::to_allocvec(value).expect("the value can be written");
+    let bytes = postcard::to_vec(value).expect("the value can be written");
     blake3::hash(&bytes).to_hex()[..16].to_owned()
 }
 

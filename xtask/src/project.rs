@@ -106,7 +106,7 @@ pub fn tools() -> PathBuf {
 
 /// The Node in the cache. It exists only if the user had none that works.
 pub fn node() -> PathBuf {
-    cache().join("node-22")
+    cache().join("node-26")
 }
 
 /// The folder with `node` and `npm` in an unpacked release of Node.

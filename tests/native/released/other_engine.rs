@@ -26,7 +26,7 @@ fn commands() -> [TimedCommand; 3] {
 }
 
 fn pack(content: &impl Serialize) -> Vec<u8> {
-    let bytes = postcard::to_allocvec(content).expect("it has an encoding");
+    let bytes = postcard::to_vec(content).expect("it has an encoding");
     [crc32fast::hash(&bytes).to_le_bytes().to_vec(), miniz_oxide::deflate::compress_to_vec(&bytes, 6)].concat()
 }
 

@@ -10,9 +10,9 @@ use crate::setup::step::{Installer, Step};
 use crate::setup::{Library, staging};
 use crate::system::process::{command, quietly};
 
-/// Exact versions, so that a new release can't fail an unchanged checkout. All of them run on Node 18.
+/// Exact versions, so that a new release can't fail an unchanged checkout.
 const PACKAGES: [&str; 5] =
-    ["eslint@9.39.5", "@eslint/js@9.39.5", "globals@17.15.1", "typescript@5.9.3", "@types/node@18.19.130"];
+    ["eslint@10.17.0", "@eslint/js@10.0.1", "globals@17.16.0", "typescript@7.1.2", "@types/node@26.6.13"];
 
 /// The tools, and the workshop's libraries for their types.
 fn packages() -> Vec<String> {

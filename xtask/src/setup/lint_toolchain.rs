@@ -10,7 +10,7 @@ use crate::setup::step::{Installer, Step};
 use crate::system::process::{command, find, output, quietly};
 
 /// Each release of Rust has new warnings, so another version would fail an unchanged checkout.
-const VERSION: &str = "1.95.0";
+const VERSION: &str = "1.100.1";
 
 const INSTALL: [&str; 8] =
     ["toolchain", "install", VERSION, "--no-self-update", "--profile", "minimal", "--component", "clippy,rustfmt"];

@@ -101,19 +101,19 @@ pub fn libraries() -> Result<bool> {
 
 /// Gets Node and the tools that check JavaScript, and returns the folder with their packages.
 pub fn javascript_tools() -> Result<PathBuf> {
-    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(javascript_tools::JavaScriptTools)])?;
+    step::run(&[Box::new(Node), Box::new(javascript_tools::JavaScriptTools)])?;
     Ok(javascript_tools::modules())
 }
 
 /// Installs Firefox and its driver if they are missing, and returns its path.
 pub fn firefox() -> Result<PathBuf> {
-    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(Firefox), Box::new(npm_packages::PUPPETEER)])?;
+    step::run(&[Box::new(Node), Box::new(Firefox), Box::new(npm_packages::PUPPETEER)])?;
     other_browsers::firefox()
 }
 
 /// Installs WebKit if it is missing. It is no [`Need`], because only Linux has it.
 pub fn webkit() -> Result<WebKitPrograms> {
-    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(WebKit)])?;
+    step::run(&[Box::new(Node), Box::new(WebKit)])?;
     WebKitPrograms::find()
 }
 
@@ -147,10 +147,8 @@ fn steps(project: &Project, needs: &[Need]) -> Result<Vec<Box<dyn Step>>> {
         steps.push(Box::new(wasm_bindgen::TestRunner(bindgen()?)));
     }
     // Node comes before the npm packages, so that the error names it if it is missing.
-    if needs.contains(&Need::Playwright) || needs.contains(&Need::PackageTests) {
-        steps.push(Box::new(Node::FOR_JAVASCRIPT));
-    } else if needs.contains(&Need::TestRunner) {
-        steps.push(Box::new(Node::FOR_WASM));
+    if needs.iter().any(|need| matches!(need, Need::Playwright | Need::PackageTests | Need::TestRunner)) {
+        steps.push(Box::new(Node));
     }
     for (need, packages) in [
         (Need::Playwright, npm_packages::PLAYWRIGHT),

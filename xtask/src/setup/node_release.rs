@@ -10,7 +10,7 @@ use crate::setup::download::{Checksum, Download, Source};
 use crate::setup::{release, staging};
 
 /// Another major version needs another folder in [`project::node`].
-pub const VERSION: &str = "22.22.0";
+const VERSION: &str = "26.13.1";
 
 /// Downloads it into the cache, where it comes before the user's own Node.
 pub fn install() -> Result<()> {
@@ -25,18 +25,18 @@ fn install_into(download: &Download, folder: &Path) -> Result<()> {
 /// The checksums are those of the release's `SHASUMS256.txt`.
 fn download(system: &str, processor: &str, source: &Source) -> Result<Download> {
     let (file, checksum) = match (system, processor) {
-        ("linux", "x86_64") => ("linux-x64.tar.gz", "c33c39ed9c80deddde77c960d00119918b9e352426fd604ba41638d6526a4744"),
+        ("linux", "x86_64") => ("linux-x64.tar.gz", "518674de2b621728a5e4486f5fb3b7d2900bb3cc4aa97969edaa463db99f9778"),
         ("linux", "aarch64") => {
-            ("linux-arm64.tar.gz", "25ba95dfb96871fa2ef977f11f95ea90818c8fa15c0f2110771db08d4ba423be")
+            ("linux-arm64.tar.gz", "80a330b35415382878df18d41afbd106ea89bfb3be0087d6608e289a14c5cc7d")
         }
         ("macos", "x86_64") => {
-            ("darwin-x64.tar.gz", "5ea50c9d6dea3dfa3abb66b2656f7a4e1c8cef23432b558d45fb538c7b5dedce")
+            ("darwin-x64.tar.gz", "82bb96078a24ca50b9c9a38f2379e6be6d87171fcd400fc14c8934b3bce96e2f")
         }
         ("macos", "aarch64") => {
-            ("darwin-arm64.tar.gz", "5ed4db0fcf1eaf84d91ad12462631d73bf4576c1377e192d222e48026a902640")
+            ("darwin-arm64.tar.gz", "aec2514ea1ceb2ba52455e9ec65986f6749a06dd759e5db2a72e6889668c9735")
         }
-        ("windows", "x86_64") => ("win-x64.zip", "c97fa376d2becdc8863fcd3ca2dd9a83a9f3468ee7ccf7a6d076ec66a645c77a"),
-        ("windows", "aarch64") => ("win-arm64.zip", "5b44fd410df7b4cd0a1891a05a7b606f8fb7d8786a94997b996a372e82478d7a"),
+        ("windows", "x86_64") => ("win-x64.zip", "e2edda75bfb089654705cf65a13b58933bfd5f57148e8ebda916f58a2474f1f7"),
+        ("windows", "aarch64") => ("win-arm64.zip", "181ebe431b90787113a9e4fc80d38ce86d37888a353a0386de44d2872e48cb97"),
         _ => bail!("no build of Node is pinned for {system} on {processor}"),
     };
     let address = source.address(&format!("nodejs.org/dist/v{VERSION}/node-v{VERSION}-{file}"));

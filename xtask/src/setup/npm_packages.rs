@@ -19,7 +19,7 @@ struct Package {
 
 pub const PLAYWRIGHT: NpmPackages = NpmPackages {
     title: "Playwright and axe-core",
-    packages: &[Package::new("playwright-core", "1.66.1"), Package::new("axe-core", "4.14.1")],
+    packages: &[Package::new("playwright-core", "1.66.1"), Package::new("axe-core", "4.14.2")],
 };
 
 /// A SCORM runtime, the schemas of SCORM manifests, an XML validator, an xAPI validator and a zip reader.
@@ -37,8 +37,8 @@ pub const PLATFORMS: NpmPackages = NpmPackages {
 pub const PACKAGE_TESTS: NpmPackages = NpmPackages {
     title: "TypeScript, fast-check and Jest",
     packages: &[
-        Package::new("typescript", "5.9.3"),
-        Package::new("fast-check", "4.11.1"),
+        Package::new("typescript", "7.1.2"),
+        Package::new("fast-check", "5.0.1"),
         Package::new("jest", "30.5.2"),
         Package::new("jest-environment-jsdom", "30.5.2"),
     ],
@@ -47,7 +47,7 @@ pub const PACKAGE_TESTS: NpmPackages = NpmPackages {
 /// The packages that drive Firefox and decode screenshots.
 pub const PUPPETEER: NpmPackages = NpmPackages {
     title: "puppeteer-core and pngjs",
-    packages: &[Package::new("puppeteer-core", "24.43.1"), Package::new("pngjs", "7.0.0")],
+    packages: &[Package::new("puppeteer-core", "26.3.0"), Package::new("pngjs", "7.0.0")],
 };
 
 impl Package {

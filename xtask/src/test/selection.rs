@@ -35,15 +35,14 @@ impl Selection<'_> {
         }
     }
 
-    /// The regular expression for Node's test runner.
-    pub fn node_pattern(&self) -> Option<String> {
+    /// The argument for Node's test runner.
+    pub fn node_argument(&self) -> Option<String> {
         let any = |tests: &[Test]| tests.iter().map(|test| test.name).collect::<Vec<_>>().join("|");
         match self {
-            Self::Only(tests) => Some(any(tests)),
+            Self::Only(tests) => Some(format!("--test-name-pattern={}", any(tests))),
             Self::Except(tests) if tests.is_empty() => None,
-            // A test also runs if its parent matches, and in Node 22 that may be the root.
-            Self::Except(tests) => Some(format!("^(?!<root>$|$|.*(?:{}))", any(tests))),
-            Self::Matching(filter) => Some((*filter).to_owned()),
+            Self::Except(tests) => Some(format!("--test-skip-pattern={}", any(tests))),
+            Self::Matching(filter) => Some(format!("--test-name-pattern={filter}")),
         }
     }
 

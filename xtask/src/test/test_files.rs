@@ -31,7 +31,7 @@ pub fn node(folder: &Path, selection: &Selection) -> Result<Command> {
     ensure!(!names.is_empty(), "there are no tests in {}", folder.display());
     let mut node = command("node");
     node.current_dir(folder).args(["--test", "--test-reporter=tap", "--test-concurrency=3"]);
-    node.args(selection.node_pattern().map(|pattern| format!("--test-name-pattern={pattern}"))).args(names);
+    node.args(selection.node_argument()).args(names);
     Ok(node)
 }
 

@@ -60,7 +60,7 @@ fn follow_part(mut runner: Beside) -> Result<Tally> {
         }
         progress.set_activity(format!("{} passed so far", transcript.passed_so_far));
     })?;
-    let tally = transcript.tally();
+    let tally = transcript.reported;
     if !is_verbose && (tally.failed > 0 || !status.success()) {
         println!("$ {}\n{}", runner.command_line(), transcript.kept.join("\n"));
     }
@@ -72,7 +72,6 @@ struct Transcript {
     /// The sums of the runner's own summaries.
     reported: Tally,
     passed_so_far: u64,
-    filtered_out: u64,
     /// Every line, except those about tests that did not fail.
     kept: Vec<String>,
     /// Where the lines of the current Rust test program begin in `kept`.
@@ -97,7 +96,6 @@ impl Transcript {
         } else if is_tap_ok(text) {
             self.is_after_ok = true;
             self.passed_so_far += u64::from(!text.contains("# SKIP"));
-            self.filtered_out += u64::from(text.contains("# SKIP test name does not match"));
         } else if self.is_after_ok && line.starts_with(' ') && failure.is_none() {
             self.is_after_ok = text != "...";
         } else if text.starts_with("test ") && text.ends_with(" ... ok") {
@@ -110,12 +108,6 @@ impl Transcript {
             }
             self.kept.push(line.to_owned());
         }
-    }
-
-    fn tally(&self) -> Tally {
-        // Node 20 counts the tests that a filter leaves out as skipped, unlike Rust and later versions.
-        let skipped = self.reported.skipped.saturating_sub(self.filtered_out);
-        Tally { skipped, ..self.reported.clone() }
     }
 }
 
@@ -153,16 +145,16 @@ mod tests {
         let transcript = read(&[passing, failure, summary, crash, passing]);
         assert_eq!(transcript.kept.join("\n"), format!("{failure}\n{crash}"));
         assert_eq!(transcript.passed_so_far, 2);
-        assert_eq!(transcript.tally(), Tally { passed: 2, failed: 1, skipped: 0, failures: vec!["b".into()] });
+        assert_eq!(transcript.reported, Tally { passed: 2, failed: 1, skipped: 0, failures: vec!["b".into()] });
     }
 
     #[test]
-    fn nodes_failures_are_kept_and_its_filtered_tests_are_not_counted() {
+    fn nodes_failures_are_kept_and_its_skipped_tests_are_counted() {
         let passing = "# Subtest: a\nok 1 - a\n  ---\n  duration_ms: 3\n  ...";
         let failure = "not ok 2 - b\n  ---\n  error: 'timed out'\n  ...";
-        let filtered = "ok 3 - c # SKIP test name does not match pattern";
-        let transcript = read(&[passing, failure, filtered, "# pass 1\n# fail 1\n# skipped 2"]);
+        let skipped = "ok 3 - c # SKIP it needs the optimized site";
+        let transcript = read(&[passing, failure, skipped, "# pass 1\n# fail 1\n# skipped 1"]);
         assert_eq!(transcript.kept.join("\n"), failure);
-        assert_eq!(transcript.tally(), Tally { passed: 1, failed: 1, skipped: 1, failures: vec!["b".into()] });
+        assert_eq!(transcript.reported, Tally { passed: 1, failed: 1, skipped: 1, failures: vec!["b".into()] });
     }
 }

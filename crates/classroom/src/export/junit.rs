@@ -8,7 +8,7 @@ use replicarium_engine::text::visible;
 use crate::results::Row;
 
 pub fn junit(name: &str, rows: &[Row]) -> Result<String> {
-    let mut writer = Writer::new_with_indent(Vec::new(), b' ', 2);
+    let mut writer = Writer::new_with_indent(Vec::new(), ' ', 2);
     writer.write_event(Event::Decl(BytesDecl::new("1.0", Some("UTF-8"), None)))?;
     let tests: usize = rows.iter().map(count).sum();
     let failures: usize = rows.iter().map(failures).sum();

@@ -47,7 +47,7 @@ pub(super) fn manifest<'a>(
 ) -> Result<String> {
     let dialect = Dialect::of(version);
     let title = visible(title);
-    let mut writer = Writer::new_with_indent(Vec::new(), b' ', 2);
+    let mut writer = Writer::new_with_indent(Vec::new(), ' ', 2);
     writer.write_event(Event::Decl(BytesDecl::new("1.0", Some("UTF-8"), None)))?;
     let manifest = writer.create_element("manifest").with_attributes([
         ("identifier", "replicarium"),

@@ -31,7 +31,7 @@ impl Job {
     pub fn new(task: &str, input: &Input, options: String) -> Result<Self> {
         let scenario = &input.scenario;
         let lines: Vec<&str> = scenario.source.lines().collect();
-        let content = postcard::to_allocvec(&(lines, input.commands())).ok().context("the job can't be encoded")?;
+        let content = postcard::to_vec(&(lines, input.commands())).ok().context("the job can't be encoded")?;
         Ok(Self {
             task: task.to_owned(),
             engine: ENGINE_VERSION.to_owned(),

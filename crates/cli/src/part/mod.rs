@@ -62,7 +62,7 @@ pub struct Part {
 /// scheduler doesn't take them for a failed task.
 pub fn write(host: &dyn Host, job: Job, shard: Shard, payload: &impl Serialize) -> Result<ExitStatus> {
     let mut lines = vec![format!("{MARKER}{VERSION}"), serde_json::to_string(&Header { shard, job })?];
-    let payload = postcard::to_allocvec(payload).ok().context("the part can't be encoded")?;
+    let payload = postcard::to_vec(payload).ok().context("the part can't be encoded")?;
     let mut deflated = deflate::compress_to_vec(&payload, 6);
     if payload.len() > payload_limit(&deflated) {
         deflated = deflate::compress_to_vec(&payload, 0);

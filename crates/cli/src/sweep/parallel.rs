@@ -53,7 +53,7 @@ fn run_in_batches(
             let Some(report) = run(index)? else { break };
             totals = totals.with_run(report);
         }
-        postcard::to_allocvec(&totals).ok().context("a thread's result can't be encoded")
+        postcard::to_vec(&totals).ok().context("a thread's result can't be encoded")
     };
     let job = |number| serde_json::json!(batch(number).map_err(|error| format!("{error:#}"))).to_string();
     let Some(results) = host.run_jobs_apart(count.div_ceil(size), threads, &job)? else { return Ok(None) };

@@ -54,7 +54,8 @@ macro_rules! text {
 
 text!(
     /// A length of time.
-    Duration(Span), span,
+    Duration(Span),
+    span,
     "a time such as \"150 ms\", \"1.5 s\", \"300 us\" or \"2 min\"",
     r"^[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min|h|d)$"
 );
@@ -66,33 +67,38 @@ text!(
 );
 text!(
     /// A length of time that may be negative, in microseconds.
-    Offset(i64), offset_us,
+    Offset(i64),
+    offset_us,
     "a time such as \"20 ms\" or \"-1.5 s\"",
     r"^-?[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min|h|d)$"
 );
 text!(
     /// A server.
-    ServerName(ServerId), server,
+    ServerName(ServerId),
+    server,
     "a server such as \"S1\"",
     r"^\S(.*\S)?$",
     Named::is_server
 );
 text!(
     /// A zone.
-    ZoneName(ZoneId), zone,
+    ZoneName(ZoneId),
+    zone,
     "a zone, one letter from \"A\" to \"Z\" or a name in cluster.zones",
     r"^\S(.*\S)?$",
     Named::is_zone
 );
 text!(
     /// A node of the coordinator.
-    CoordinatorName(CoordinatorId), coordinator,
+    CoordinatorName(CoordinatorId),
+    coordinator,
     "a coordinator node such as \"coordinator\" or \"coordinator 2\"",
     "^coordinator( [1-9][0-9]*)?$"
 );
 text!(
     /// A server, a node of the coordinator or a client.
-    NodeName(NodeId), node,
+    NodeName(NodeId),
+    node,
     "a node such as \"S1\", \"coordinator\", \"coordinator 2\" or \"client 1\"",
     r"^\S(.*\S)?$",
     |named| !named.is_zone()

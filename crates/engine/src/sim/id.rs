@@ -20,31 +20,38 @@ macro_rules! id {
 
 id!(
     /// A server, shown as `S1`.
-    ServerId(u16), "S"
+    ServerId(u16),
+    "S"
 );
 id!(
     /// A client, shown as `C1`.
-    ClientId(u16), "C"
+    ClientId(u16),
+    "C"
 );
 id!(
     /// A replica group: servers that keep the same files by one protocol, shown as `group 3`.
-    GroupId(u16), "group "
+    GroupId(u16),
+    "group "
 );
 id!(
     /// A file in the world's catalogue of file names.
-    FileId(u32), "file "
+    FileId(u32),
+    "file "
 );
 id!(
     /// An event; ids grow in the order in which events happen.
-    EventId(u64), "e"
+    EventId(u64),
+    "e"
 );
 id!(
     /// A message on the network.
-    MessageId(u64), "m"
+    MessageId(u64),
+    "m"
 );
 id!(
     /// One operation of a client: a write, a read or a deletion.
-    OperationId(u64), "operation "
+    OperationId(u64),
+    "operation "
 );
 
 /// The maximum number of servers.

@@ -135,7 +135,7 @@ impl Record {
     }
 
     pub(super) fn to_bytes(&self) -> Option<Vec<u8>> {
-        postcard::to_allocvec(&(RECORD_VERSION, self)).ok()
+        postcard::to_vec(&(RECORD_VERSION, self)).ok()
     }
 
     pub(super) fn from_bytes(bytes: &[u8]) -> Option<Self> {
@@ -180,7 +180,7 @@ fn stored_number(topic: Topic) -> usize {
 }
 
 fn encode(steps: &impl Serialize) -> Option<String> {
-    Some(BASE64_STANDARD.encode(postcard::to_allocvec(&(UNDO_VERSION, steps)).ok()?))
+    Some(BASE64_STANDARD.encode(postcard::to_vec(&(UNDO_VERSION, steps)).ok()?))
 }
 
 fn decode<T: DeserializeOwned>(text: &str) -> Option<T> {

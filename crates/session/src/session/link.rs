@@ -141,7 +141,7 @@ impl Session {
             commands: before_now.iter().map(pack).collect(),
         };
         // Postcard can encode everything in a session.
-        let bytes = postcard::to_allocvec(&(packed, ENGINE_VERSION)).unwrap_or_default();
+        let bytes = postcard::to_vec(&(packed, ENGINE_VERSION)).unwrap_or_default();
         debug_assert!(!bytes.is_empty(), "every session has an encoding");
         bytes
     }

@@ -198,7 +198,7 @@ impl Session {
         let mut hasher = blake3::Hasher::new();
         for event in self.events() {
             // Postcard can encode every event.
-            let bytes = postcard::to_allocvec(&event).unwrap_or_default();
+            let bytes = postcard::to_vec(&event).unwrap_or_default();
             debug_assert!(!bytes.is_empty(), "every event has an encoding");
             hasher.update(&bytes);
         }

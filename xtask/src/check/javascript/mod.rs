@@ -25,7 +25,7 @@ pub fn check_types(project: &Project, modules: &Path) -> Result<()> {
     let (for_browsers, for_node): (Vec<_>, Vec<_>) =
         sources.partition(|file| file.starts_with("static/") || file.starts_with("docs/"));
     println!("{} files for browsers, {} for Node", for_browsers.len(), for_node.len());
-    let in_browsers = types::check(project, modules, types::BROWSER, &for_browsers);
-    let in_node = types::check(project, modules, types::NODE, &for_node);
+    let in_browsers = types::check(project, modules, types::Platform::Browser, &for_browsers);
+    let in_node = types::check(project, modules, types::Platform::Node, &for_node);
     in_browsers.and(in_node)
 }

@@ -1,32 +1,50 @@
 //! Type checking of JavaScript with `tsc`.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
+use serde_json::{Value, json};
 
 use super::files::EXEMPT;
 use crate::project::Project;
+use crate::system::files;
 use crate::system::process::command;
 
-const COMMON: &str = "--noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 --pretty false";
+/// Where code runs.
+#[derive(Clone, Copy)]
+pub enum Platform {
+    Browser,
+    Node,
+}
 
-/// The options for code that runs in browsers.
-pub const BROWSER: &str = "--lib es2022,dom,dom.iterable --module esnext --moduleResolution bundler";
+/// The `tsconfig.json` for these files. They import the packages in `modules` by name.
+fn configuration(platform: Platform, modules: &Path, files: &[PathBuf]) -> Value {
+    let mut options = match platform {
+        Platform::Browser => {
+            json!({ "lib": ["es2022", "dom"], "module": "esnext", "moduleResolution": "bundler", "types": [] })
+        }
+        Platform::Node => {
+            json!({ "lib": ["es2025"], "module": "nodenext", "types": ["node"], "typeRoots": [modules.join("@types")] })
+        }
+    };
+    for flag in ["noEmit", "allowJs", "checkJs", "strict", "skipLibCheck"] {
+        options[flag] = true.into();
+    }
+    options["paths"] = json!({ "*": [modules.join("*")] });
+    json!({ "compilerOptions": options, "files": files })
+}
 
-/// The options for code that runs in Node.
-pub const NODE: &str = "--lib es2022 --module nodenext --types node";
-
-/// Checks `files` for one platform, with the compiler and the type definitions in `modules`.
-pub fn check(project: &Project, modules: &Path, platform: &str, files: &[String]) -> Result<()> {
-    if files.is_empty() {
+/// Checks `sources` for one platform, with the compiler and the type definitions in `modules`.
+pub fn check(project: &Project, modules: &Path, platform: Platform, sources: &[String]) -> Result<()> {
+    if sources.is_empty() {
         return Ok(());
     }
-    // Browser code must not see Node's types, and the command line has no way to give an empty `--types`.
-    let type_roots = modules.join(if platform == NODE { "@types" } else { "none" });
+    let paths: Vec<PathBuf> = sources.iter().map(|source| project.root().join(source)).collect();
+    let tsconfig = project.target().join("tsconfig.json");
+    files::write(&tsconfig, configuration(platform, modules, &paths).to_string())?;
     let mut tsc = command("node");
     tsc.current_dir(project.root()).arg(modules.join("typescript/bin/tsc"));
-    tsc.args(COMMON.split(' ')).args(platform.split(' '));
-    tsc.arg("--typeRoots").arg(type_roots).arg("--baseUrl").arg(modules).args(files);
+    tsc.args(["--pretty", "false", "--project"]).arg(tsconfig);
     let output = tsc.output().context("`tsc` can't be started")?;
     let report = String::from_utf8_lossy(&output.stdout);
     let errors = without_exempt(&report);

@@ -325,14 +325,14 @@ fn observers_see_only_the_state_that_a_protocol_has() {
 #[test]
 fn a_change_has_the_encoding_that_it_has_always_had() {
     for (number, (change, name, _)) in (0..).zip(changes()) {
-        let bytes = postcard::to_allocvec(&change).unwrap();
+        let bytes = postcard::to_vec(&change).unwrap();
         assert_eq!(bytes[0], number, "{name}");
         assert_eq!(postcard::from_bytes::<PolicyChange>(&bytes), Ok(change));
     }
     let fencing = PolicyChange::PrimaryReplica(SettingChange::Fencing(false));
-    assert_eq!(postcard::to_allocvec(&fencing).unwrap(), [6, 0]);
+    assert_eq!(postcard::to_vec(&fencing).unwrap(), [6, 0]);
     for (change, name, _) in changes_of_chains() {
-        let bytes = postcard::to_allocvec(&change).unwrap();
+        let bytes = postcard::to_vec(&change).unwrap();
         assert_eq!((bytes[0], postcard::from_bytes::<PolicyChange>(&bytes)), (11, Ok(change)), "{name}");
     }
 }

@@ -52,7 +52,7 @@ pub(super) struct Signatures(BTreeMap<Vec<u8>, u32>);
 impl Signatures {
     fn number(&mut self, signature: &EventKind) -> u32 {
         // Postcard can encode every event.
-        let key = postcard::to_allocvec(signature).unwrap_or_default();
+        let key = postcard::to_vec(signature).unwrap_or_default();
         let next = u32::try_from(self.0.len()).unwrap_or(u32::MAX);
         *self.0.entry(key).or_insert(next)
     }

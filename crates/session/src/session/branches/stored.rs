@@ -25,7 +25,7 @@ impl Branches {
         let (done, undone) = self.history.last(STEPS_STORED);
         let packed = Packed::of(&self.snapshot(), self.next, done, undone);
         // Postcard can encode everything in a run.
-        let bytes = postcard::to_allocvec(&packed).unwrap_or_default();
+        let bytes = postcard::to_vec(&packed).unwrap_or_default();
         debug_assert!(!bytes.is_empty(), "branches have an encoding");
         let mut checked = crc32fast::hash(&bytes).to_le_bytes().to_vec();
         let level = if bytes.len() > COMPRESSED_UP_TO_BYTES { 0 } else { 6 };

@@ -84,7 +84,7 @@ impl PackedEvents {
             match postcard::to_slice(&encoded, &mut scratch) {
                 Ok(packed) => bytes.extend_from_slice(packed),
                 // An event that lists many servers overflows the scratch buffer.
-                Err(_) => bytes.extend(postcard::to_allocvec(&encoded).ok()?),
+                Err(_) => bytes.extend(postcard::to_vec(&encoded).ok()?),
             }
             before = at;
         }

@@ -167,7 +167,7 @@ mod tests {
         assert!(events.iter().any(|event| matches!(event.kind, EventKind::Protocol { .. })));
         assert_eq!(world.view().services[0].mode, "toy");
         assert_eq!(checker.violations(), []);
-        let bytes = postcard::to_allocvec(&set).unwrap();
+        let bytes = postcard::to_vec(&set).unwrap();
         assert_eq!(postcard::from_bytes(&bytes), Ok(set), "links have it too");
     }
 }
