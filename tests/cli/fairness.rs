@@ -222,7 +222,7 @@ fn an_assessment_does_not_name_the_goal_of_a_met_criterion() {
     let design = file("assessed/met.toml", submission("keep-the-dose", 1, "set = ['protocol.acks = 1']\n").as_bytes());
     for (options, has_goal) in [(&[][..], true), (&["--assessment"], false)] {
         let rows = rows(&[&["tests/course/clinic/keep-the-dose.toml", &design], options].concat());
-        assert!(missed(&rows[0]).is_empty());
+        assert_eq!(missed(&rows[0]), Vec::<&str>::new());
         let found = rows[0]["grade"]["criteria"][1]["feedback"].as_str().unwrap();
         assert!(found.contains(" ms"), "{found}");
         assert_eq!(found.contains("150"), has_goal, "{found}");

@@ -23,7 +23,7 @@ fn every_invariant_holds_whatever_is_done() {
 pub fn transitions(input: &[u8]) {
     let Some((first, transitions)) = input.split_first() else { return };
     let mut session = Session::new(scenario(*first), 1);
-    for transition in transitions.chunks_exact(3).take(COMMANDS_LIMIT) {
+    for transition in transitions.as_chunks::<3>().0.iter().take(COMMANDS_LIMIT) {
         // Commands that don't apply in the current state are refused.
         let _ = session.apply(command(transition[0], transition[1]));
         session.advance(session.now() + Span::from_millis(u64::from(transition[2]) * 4));

@@ -27,7 +27,7 @@ fn assert_withstands(design: &str, goals: &[SearchGoal], lost_disks: usize, sche
     assert!(
         result.counterexample.is_none(),
         "{}",
-        result.counterexample.map(|found| found.scenario.to_toml()).unwrap_or_default()
+        result.counterexample.map_or_default(|found| found.scenario.to_toml())
     );
     assert!(result.coverage.walks > 0, "{design}");
 }

@@ -20,7 +20,7 @@ fn page(mut program: Command) -> String {
         .get_subcommands()
         .filter(|command| !command.is_hide_set() && !command.is_hide_set() && command.get_name() != "help")
     {
-        let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+        let about = command.get_about().map_or_default(ToString::to_string);
         let _ = writeln!(page, "\n## `{}`\n\n{about}.", command.get_name());
         let mut list = String::new();
         let mut shared = Vec::new();
@@ -62,7 +62,7 @@ fn name(argument: &Arg) -> String {
 }
 
 fn description(argument: &Arg) -> String {
-    let mut text = argument.get_help().map(ToString::to_string).unwrap_or_default() + ".";
+    let mut text = argument.get_help().map_or_default(ToString::to_string) + ".";
     if argument.get_action().takes_values() {
         let values: Vec<_> = argument.get_possible_values().iter().map(|one| format!("`{}`", one.get_name())).collect();
         if !values.is_empty() {

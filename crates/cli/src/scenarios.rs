@@ -32,7 +32,7 @@ pub fn list(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
         }
         let Some(scenario) = Scenario::by_slug(slug) else {
             let meant = suggest::nearest(slug, Scenario::all().iter().map(|one| one.slug()));
-            let meant = meant.map(|meant| format!("; did you mean {meant}?")).unwrap_or_default();
+            let meant = meant.map_or_default(|meant| format!("; did you mean {meant}?"));
             bail!("there is no built-in scenario {}{meant}", quoted(slug));
         };
         target.write(&scenario.to_toml())?;

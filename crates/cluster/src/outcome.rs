@@ -75,12 +75,12 @@ impl Operation {
     fn response(self, session: &Session) -> Result<Reply, Error> {
         let Some(call) = session.world().call_view(self.id) else { return Ok(Reply::default()) };
         let content = call.copy.as_ref().and_then(|copy| copy.content.as_ref());
-        let bytes = content.map(|content| content.bytes().to_vec()).unwrap_or_default();
+        let bytes = content.map_or_default(|content| content.bytes().to_vec());
         if content.is_some_and(Content::is_corrupt) {
             let reason = format!("The call to {} returned corrupt data.", session.file_name(self.file));
             return Err(self.call_error(session, ErrorKind::Corrupt, reason).with_values(vec![bytes]));
         }
-        let server = call.server.map(|server| session.names().label(server)).unwrap_or_default();
+        let server = call.server.map_or_default(|server| session.names().label(server));
         let Some(read) = call.read.and_then(|read| Self::read(session, read)) else {
             return Ok(Reply { bytes, server, is_stale: call.is_stale, siblings: Vec::new() });
         };

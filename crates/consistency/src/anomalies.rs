@@ -183,7 +183,7 @@ impl<'a> Finder<'a> {
         let writer = self.operation(write);
         let acknowledged = if self.history.unit() == TimeUnit::Microseconds { writer.outcome.moment() } else { None };
         let microseconds_behind = acknowledged.map(|at| reader.invoked.time - at.time);
-        let delay = microseconds_behind.map(|time| duration(time) + " ").unwrap_or_default();
+        let delay = microseconds_behind.map_or_default(|time| duration(time) + " ");
         let event = past(reader);
         let behind = count(versions_behind, "version");
         let sentence = format!("{event}, {behind} behind, {delay}after the {} had been acknowledged.", noun(writer));
@@ -240,7 +240,7 @@ impl Acknowledged {
         let mut node = self.0.len() - 1 - action;
         while let Some((count, least)) = self.0.get_mut(node) {
             (*count, *least) = (*count + 1, rank.min(*least));
-            node += node & node.wrapping_neg();
+            node += node.isolate_lowest_one();
         }
     }
 

@@ -28,7 +28,7 @@ pub(crate) fn explain(history: &History, problem: &Problem, core: &[usize], mini
         let observes =
             |action: &&Action| !action.optional && !matches!(action.effect, Effect::Write(_) | Effect::Append(_));
         let last = core.iter().filter(observes).max_by_key(|action| action.end);
-        let event = last.map(|action| past(&history.operations()[action.id])).unwrap_or_default();
+        let event = last.map_or_default(|action| past(&history.operations()[action.id]));
         let subject = if core.len() == 1 {
             "the writes".to_owned()
         } else {

@@ -67,7 +67,7 @@ impl Exercise {
         if self.criteria.is_empty() && !self.source.contains("streak") {
             return Rubric::default();
         }
-        Self::read(&self.file, &self.source, self.variant(self.seed)).map(|(.., rubric)| rubric).unwrap_or_default()
+        Self::read(&self.file, &self.source, self.variant(self.seed)).map_or_default(|(.., rubric)| rubric)
     }
 
     /// Whether one of these seeds draws the same values as this variant, so that it has the same answers.
@@ -110,7 +110,7 @@ impl Exercise {
         // The other fields may use the scenario's names. If it is missing or malformed, reading the whole says so.
         let scenario = document.read().ok().map(|form: ScenarioField| form.scenario.scenario(file, &filled, &document));
         let scenario = scenario.transpose()?;
-        let names = scenario.as_ref().map(|scenario| scenario.names()).unwrap_or_default();
+        let names = scenario.as_ref().map_or_default(|scenario| scenario.names());
         let form: ExerciseForm = names.resolving(|| document.read())?;
         let scenario = scenario.map_or_else(|| form.scenario.scenario(file, &filled, &document), Ok)?;
         let reader = Reader { file, scenario: &scenario };
@@ -190,8 +190,8 @@ impl Reader<'_> {
             explain: form.explain.clone(),
             challenge: form.challenge.as_deref().map(short_name),
             questions: all("question", &form.question, |field, form| self.question(field, form))?,
-            allowed: form.allow.as_ref().map(AllowForm::allowed).unwrap_or_default(),
-            limits: form.limits.as_ref().map(LimitsForm::limits).unwrap_or_default(),
+            allowed: form.allow.as_ref().map_or_default(AllowForm::allowed),
+            limits: form.limits.as_ref().map_or_default(LimitsForm::limits),
             criteria: all("criterion", &form.criterion, |field, form| self.criterion(field, form))?,
             hints: form.hints.clone(),
             solutions: all("solution", &form.solution, |field, form| self.trial(field, form))?,

@@ -263,7 +263,7 @@ pub(crate) fn outcome(operation: &OperationView, failure: Option<&Statement>, pr
             format!("refused: {}", why.unwrap_or_else(|| uncapitalised(&reword(&refusal_sentence(*reason), protocol))))
         }
         (OutcomeView::Unknown, _) => {
-            let why = why.map(|why| format!(": {why}")).unwrap_or_default();
+            let why = why.map_or_default(|why| format!(": {why}"));
             format!("timed out, so it may or may not have taken effect{why}")
         }
     }
@@ -272,14 +272,14 @@ pub(crate) fn outcome(operation: &OperationView, failure: Option<&Statement>, pr
 /// Lowercases the first letter, for use after a colon.
 pub(crate) fn uncapitalised(sentence: &str) -> String {
     let mut letters = sentence.chars();
-    let first: String = letters.next().map(|letter| letter.to_lowercase().collect()).unwrap_or_default();
+    let first: String = letters.next().map_or_default(|letter| letter.to_lowercase().collect());
     format!("{first}{}", letters.as_str())
 }
 
 /// Capitalises one of the engine's messages and adds a full stop if it needs one.
 pub(crate) fn sentence(message: &str) -> String {
     let mut letters = message.chars();
-    let first: String = letters.next().map(|letter| letter.to_uppercase().collect()).unwrap_or_default();
+    let first: String = letters.next().map_or_default(|letter| letter.to_uppercase().collect());
     let rest: String = letters.collect();
     let end = if rest.ends_with(['.', '!', '?']) { "" } else { "." };
     format!("{first}{rest}{end}")
@@ -364,7 +364,7 @@ mod tests {
     fn link_faults_are_described() {
         let quality = LinkQuality { loss_per_mille: 105, slow_factor: 5, ..LinkQuality::default() };
         assert_eq!(link_faults(quality), ["10.5 % lost", "5× slower"]);
-        assert!(link_faults(LinkQuality::default()).is_empty());
+        assert_eq!(link_faults(LinkQuality::default()), Vec::<String>::new());
     }
 
     #[test]

@@ -64,7 +64,7 @@ pub(crate) fn markdown(text: &str) -> Html {
     while open.len() > 1 {
         close(&mut open);
     }
-    let children = open.pop().map(|whole| whole.children).unwrap_or_default();
+    let children = open.pop().map_or_default(|whole| whole.children);
     html! { <div class="prose">{ for children }</div> }
 }
 

@@ -177,8 +177,7 @@ fn on_drag(act: &Callback<Act>, name: &str, event: &DragEvent) {
                 return;
             }
             let files = event.data_transfer().and_then(|transfer| transfer.files());
-            let files =
-                files.map(|list| (0..list.length()).filter_map(|at| list.get(at)).collect()).unwrap_or_default();
+            let files = files.map_or_default(|list| (0..list.length()).filter_map(|at| list.get(at)).collect());
             emit(act, Act::Import(ImportAct::Drop(files)));
         }
         _ => {}

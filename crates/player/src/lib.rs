@@ -42,3 +42,6 @@ pub mod view;
 pub mod walkthrough;
 
 pub use advice::hint;
+// Only its features are wanted: see Cargo.toml.
+#[cfg(feature = "shared-build")]
+use csv as _;

@@ -21,7 +21,7 @@ pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
         return Vec::new();
     }
     let keys = policy.files.key_settings();
-    let current = |key: &Offered| policy.files.value(policy, key.name).map(|value| value.setting()).unwrap_or_default();
+    let current = |key: &Offered| policy.files.value(policy, key.name).map_or_default(|value| value.setting());
     let values = |key: &Offered| {
         let mut values: Vec<String> = key.choice.values().iter().map(|(value, _)| (*value).to_owned()).collect();
         values.push(current(key));

@@ -155,7 +155,7 @@ impl DatabaseReport {
         Self {
             observed_version: reading.and_then(|reading| reading.observed_version.clone()),
             command: configuration.system().status_command(),
-            differences: reading.map(|reading| reading.differences.clone()).unwrap_or_default(),
+            differences: reading.map_or_default(|reading| reading.differences.clone()),
             origins: configuration.system().settings().iter().map(|setting| origin(setting.name)).collect(),
             system: configuration.system().name().to_owned(),
             version: configuration.version().to_owned(),

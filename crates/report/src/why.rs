@@ -167,8 +167,8 @@ impl From<&RemediesFound> for RemedyReport {
         let remedy = found.remedy.as_ref();
         Self {
             sentence: found.sentence.clone(),
-            changes: remedy.map(changes).unwrap_or_default(),
-            settings: remedy.map(settings).unwrap_or_default(),
+            changes: remedy.map_or_default(changes),
+            settings: remedy.map_or_default(settings),
             evidence: remedy.map(|remedy| remedy.evidence.sentence.clone()),
             confirmation: remedy.map(|remedy| remedy.confirmation.clone()),
             told: remedy.map(|remedy| ToldReport::from(&remedy.evidence)),

@@ -160,12 +160,12 @@ pub(crate) fn parse(file_name: &str, source: &str, overrides: &[Override]) -> Re
 /// The presentation of a scenario. One that was not parsed from its text has none.
 pub(crate) fn presentation(scenario: &Scenario) -> Presentation {
     let file = File { name: &scenario.slug, source: &scenario.source };
-    file.read(&scenario.overrides).map(|(_, presentation)| presentation).unwrap_or_default()
+    file.read(&scenario.overrides).map_or_default(|(_, presentation)| presentation)
 }
 
 /// The names in a scenario. One that was not parsed from its text has none.
 pub(crate) fn names(scenario: &Scenario) -> Names {
-    let changes = scenario.tried().map(|tried| tried.settings.clone()).unwrap_or_default();
+    let changes = scenario.tried().map_or_default(|tried| tried.settings.clone());
     let overrides = with_variation(&scenario.overrides, changes);
     let placed = document::place(&scenario.source, &overrides);
     let mut preset = String::new();
@@ -189,12 +189,12 @@ pub(crate) fn backups(scenario: &Scenario) -> Vec<BackupSettings> {
 
 /// A scenario's `[[services]]`. One that was not parsed from its text has none.
 pub(crate) fn services(scenario: &Scenario) -> Vec<DeclaredService> {
-    let forms = form_with(scenario, &["services"]).map(|form| form.services).unwrap_or_default();
+    let forms = form_with(scenario, &["services"]).map_or_default(|form| form.services);
     forms.iter().map(|form| DeclaredService { name: form.name.clone(), commands: form.commands() }).collect()
 }
 
 pub(crate) fn workload_files(scenario: &Scenario) -> Vec<String> {
-    form_with(scenario, &["workload_files"]).map(|form| form.workload_files).unwrap_or_default()
+    form_with(scenario, &["workload_files"]).map_or_default(|form| form.workload_files)
 }
 
 /// A scenario's form, read again; none if it has none of these keys.
@@ -202,7 +202,7 @@ fn form_with(scenario: &Scenario, keys: &[&str]) -> Option<ScenarioForm> {
     if !may_have_key(scenario, keys) {
         return None;
     }
-    let changes = scenario.tried().map(|tried| tried.settings.clone()).unwrap_or_default();
+    let changes = scenario.tried().map_or_default(|tried| tried.settings.clone());
     let overrides = with_variation(&scenario.overrides, changes);
     let placed = document::place(&scenario.source, &overrides);
     let document = Document::parse(&scenario.slug, &scenario.source, &overrides, &placed);

@@ -103,13 +103,13 @@ mod tests {
     fn a_short_link_is_busy_sooner_and_mixed_kinds_are_messages() {
         let three = [messages(2, MessageKind::Update, 1, 2), messages(1, MessageKind::Control, 1, 2)].concat();
         assert_eq!(labels(&three, &[], 50.0), ["3 messages"]);
-        assert!(labels(&three, &[], 300.0).is_empty());
+        assert_eq!(labels(&three, &[], 300.0), Vec::<String>::new());
     }
 
     #[test]
     fn a_flow_lasts_until_one_message_is_left() {
         let before = busy(&messages(6, MessageKind::Update, 1, 2), &[], |_, _| 300.0);
         assert_eq!(labels(&messages(2, MessageKind::Update, 1, 2), &before, 300.0), ["2 updates"]);
-        assert!(labels(&messages(1, MessageKind::Update, 1, 2), &before, 300.0).is_empty());
+        assert_eq!(labels(&messages(1, MessageKind::Update, 1, 2), &before, 300.0), Vec::<String>::new());
     }
 }

@@ -46,7 +46,7 @@ fn bar(bar: &Bar, is_judged: bool, select: Option<&Callback<u64>>) -> Html {
         _ => None,
     };
     let label = format!("{}{}", if is_blamed { "✕ " } else { "" }, bar.label);
-    let place = point.map(|point| format!(", number {} in the order", point.number)).unwrap_or_default();
+    let place = point.map_or_default(|point| format!(", number {} in the order", point.number));
     let description = format!("{label}: {}{place}", bar.description);
     let onclick = select.map(|select| select.reform(move |_: MouseEvent| time));
     let onkeydown = select.cloned().map(|select| {

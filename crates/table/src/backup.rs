@@ -73,7 +73,7 @@ pub fn prepared(session: &Session) -> Result<Option<Session>, String> {
 /// The names of the deleted files whose last copy the next snapshot would replace.
 pub fn dropped_by_snapshot(prepared: &Session, grid: &Grid) -> Vec<String> {
     let mut trial = prepared.copy_of_world();
-    let kept = trial.apply(snapshot(prepared)).map(|_| trial.backups().remove(0).files).unwrap_or_default();
+    let kept = trial.apply(snapshot(prepared)).map_or_default(|_| trial.backups().remove(0).files);
     let dropped =
         grid.rows.iter().filter(|row| row.backup.is_some() && kept.iter().all(|(file, ..)| *file != row.file));
     dropped.map(|row| short_name(&row.name)).collect()

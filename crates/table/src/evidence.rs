@@ -63,8 +63,7 @@ impl Sample {
     }
 
     pub fn sentence(&self) -> String {
-        let waits =
-            self.longest_wait().map(|wait| format!(", with waits up to {} ms", milliseconds(wait))).unwrap_or_default();
+        let waits = self.longest_wait().map_or_default(|wait| format!(", with waits up to {} ms", milliseconds(wait)));
         format!("{}: {}{waits}.", self.title, self.outcome())
     }
 }

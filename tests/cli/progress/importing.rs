@@ -34,7 +34,7 @@ fn what_was_done_after_the_last_save_is_rescued() {
     for id in ["memo-lesson", "lose-memo", "in-a-row", "which-gone"] {
         file.submit(&exercise(id, 2), true, 2);
     }
-    assert!(import(&mut held, &file).is_empty());
+    assert_eq!(import(&mut held, &file), Vec::<String>::new());
     for id in ["memo-lesson", "lose-memo", "in-a-row", "which-gone"] {
         assert!(held.standing(id).has_passed(), "{id}");
     }
@@ -88,5 +88,5 @@ fn an_answer_that_is_locked_in_stays_before_the_try_is_complete() {
     opened.progress.save_draft(&opened.learner, "memo-lesson", Draft::default(), false, 9);
     held.progress.import_keeping_answers(opened.progress);
     assert_eq!(held.standing("memo-lesson").draft().unwrap().answers, draft.answers);
-    assert!(import(&mut held, &wrong).is_empty());
+    assert_eq!(import(&mut held, &wrong), Vec::<String>::new());
 }

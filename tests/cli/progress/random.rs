@@ -66,7 +66,7 @@ impl Computer {
     }
 
     fn progress(&self) -> Progress {
-        self.stored.as_deref().map(read).unwrap_or_default()
+        self.stored.as_deref().map_or_default(read)
     }
 
     fn submit(&mut self, tab: usize, id: &'static str, exercise: &Exercise, is_right: bool, now: Timestamp) {

@@ -38,7 +38,7 @@ fn a_second_instance_removes_the_single_point_of_failure() {
     for mode in [ServiceMode::ActiveStandby, ServiceMode::ActiveActive] {
         let report = pairs(&session_with(with_service(mode, &[S1, S2]), &[]));
         assert!(harmed(&report, &[crash(S1)], Harm::StopsService).is_empty(), "{:#?}", sentences(&report));
-        assert!(harmed(&report, &[crash(S2)], Harm::StopsService).is_empty());
+        assert_eq!(harmed(&report, &[crash(S2)], Harm::StopsService), Vec::<String>::new());
         assert_eq!(harmed(&report, &[crash(S1), crash(S2)], Harm::StopsService), ["web"]);
         let of_file = sentences(&report).into_iter().find(|sentence| sentence.contains("a new file"));
         assert_eq!(of_file, None, "there is no file, and nobody has asked about one");
@@ -73,7 +73,7 @@ fn an_already_isolated_client_does_not_hide_findings_for_other_clients() {
     let cut = Command::CutLink { first: NodeId::Client(ClientId(1)), second: S1.into() };
     session.apply(cut).expect("the link is there");
     let report = singles(&session);
-    assert!(!report.already.is_empty());
+    assert_ne!(report.already, []);
     assert!(report.already.iter().all(|done| done.client == Some(ClientId(1))), "{:#?}", report.already);
     let coordinator = Fault::CoordinatorCrash { node: COORDINATOR };
     assert_eq!(harmed(&report, &[coordinator], Harm::StopsReads), ["notes.txt"], "the second client has yet to ask");

@@ -67,7 +67,7 @@ fn harmed(report: &AuditFindings, faults: &[Fault], harm: Harm) -> Vec<String> {
     let finding = report.findings.iter().find(|finding| {
         finding.faults.len() == faults.len() && faults.iter().all(|fault| finding.faults.contains(fault))
     });
-    let harms = finding.map(|finding| finding.harms.as_slice()).unwrap_or_default();
+    let harms = finding.map_or_default(|finding| finding.harms.as_slice());
     harms.iter().filter(|done| done.harm == harm).flat_map(|done| done.files.clone()).collect()
 }
 
@@ -168,7 +168,7 @@ fn without_the_coordinator_the_loss_of_the_primary_stops_the_replicated_file_too
         assert_eq!(harmed(&report, &[crash(server), coordinator], Harm::StopsWrites), ["notes.txt"], "{server}");
     }
     assert_eq!(harmed(&report, &[crash(S1), coordinator], Harm::StopsReads), ["notes.txt"]);
-    assert!(harmed(&report, &[crash(S2), coordinator], Harm::StopsReads).is_empty());
+    assert_eq!(harmed(&report, &[crash(S2), coordinator], Harm::StopsReads), Vec::<String>::new());
     // With three copies, no two lost disks lose the file, and two crashes leave one server.
     let loses_notes = report.findings.iter().filter(|finding| {
         finding.harms.iter().any(|done| done.harm == Harm::LosesData && done.files.contains(&"notes.txt".to_owned()))
@@ -365,8 +365,8 @@ fn a_cut_replica_link_blocks_writes_that_need_every_ack() {
     let report = singles(&session_with(settings, &[("notes.txt", Placement::EveryServer)]));
     let cut = |first, second| Fault::LinkCut { first: NodeId::Server(first), second: NodeId::Server(second) };
     assert_eq!(harmed(&report, &[cut(S1, S2)], Harm::StopsWrites), ["notes.txt"], "{:#?}", sentences(&report));
-    assert!(harmed(&report, &[cut(S2, S3)], Harm::StopsWrites).is_empty());
-    assert!(harmed(&report, &[crash(S3)], Harm::StopsWrites) == ["notes.txt"]);
+    assert_eq!(harmed(&report, &[cut(S2, S3)], Harm::StopsWrites), Vec::<String>::new());
+    assert_eq!(harmed(&report, &[crash(S3)], Harm::StopsWrites), ["notes.txt"]);
     assert!(report.single_points(Harm::LosesData).next().is_none());
 }
 
@@ -380,7 +380,7 @@ fn five_servers_with_all_pairs() {
     let pairs = report.pairs_tried;
     eprintln!("{singles} single faults and {pairs} pairs took {} ms", begun.elapsed().as_millis());
     assert_eq!((singles, pairs), (42, 831));
-    assert!(report.notes.is_empty());
+    assert_eq!(report.notes, Vec::<String>::new());
     // The only point of failure is the coordinator, and only together with another fault.
     let is_node = |fault: &Fault| matches!(fault, Fault::CoordinatorCrash { .. });
     let without = inside(&report).into_iter().find(|finding| !finding.faults.iter().any(is_node));

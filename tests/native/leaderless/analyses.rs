@@ -83,7 +83,7 @@ fn the_audit_finds_the_zone_with_too_many_shards() {
         let mut audit = Audit::new(&Session::new(&Arc::new(scenario.expect("they are zones")), 61), single_faults);
         while audit.step().is_some() {}
         let report = audit.finish();
-        assert!(report.already.is_empty());
+        assert_eq!(report.already, []);
         let idle = report.single_points(Harm::LosesData).filter(|finding| !finding.needs_writes_in_flight());
         let mut delayed = report.single_points(Harm::LosesData).filter(|finding| finding.needs_writes_in_flight());
         assert!(delayed.all(|finding| finding.sentence.contains("a delayed request")), "{report:?}");

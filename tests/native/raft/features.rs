@@ -17,7 +17,7 @@ fn assert_healthy(session: &Session) {
 #[test]
 fn the_view_follows_an_election() {
     let mut session = played(SCRIPTED, "crash S1; timeout S2; 5");
-    assert!(session.view().coordinator.nodes.is_empty());
+    assert_eq!(session.view().coordinator.nodes, []);
     let servers = view(&session).servers;
     let roles: Vec<_> = servers.iter().map(|server| server.role).collect();
     assert_eq!(roles, [None, Some(ConsensusRole::Candidate), Some(ConsensusRole::Follower)]);

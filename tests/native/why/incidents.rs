@@ -71,7 +71,7 @@ fn a_write_that_is_stuck_is_a_trouble_with_a_cause_and_a_remedy() {
     let summary = "The write of a still has no answer: pg1 needed 2 acks and got only 1, waiting for pg3.";
     assert_eq!((found.trouble, found.summary.as_str()), (Trouble::Failed, summary));
     assert_eq!(super::causes(&session, &found), ["pg3 crashed. Its disk is intact."]);
-    assert!(remedy_by_settings(&session, "a").evidence.with.acknowledged == 2);
+    assert_eq!(remedy_by_settings(&session, "a").evidence.with.acknowledged, 2);
     let early = played(design, "1 s: crash = 'pg3'; 2 s: WRITE; 2.1 s").why("a").expect("no write can succeed");
     assert!(early.summary.contains("C1 can't write a now, because pg1 needs 2 acks"), "{}", early.summary);
 }

@@ -120,7 +120,7 @@ fn remedy(session: &Session, file: &str) -> RemediesFound {
 }
 
 fn changes(session: &Session, file: &str) -> Vec<RemedyChange> {
-    remedy(session, file).remedy.map(|remedy| remedy.changes).unwrap_or_default()
+    remedy(session, file).remedy.map_or_default(|remedy| remedy.changes)
 }
 
 /// The sentences of the faults that the reruns have established as causes.

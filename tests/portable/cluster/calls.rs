@@ -216,7 +216,7 @@ fn the_readme_and_the_manual_show_code_from_the_example_project() {
     let example = lines(include_str!("../../../examples/headless-rust/tests/survival.rs"));
     for page in [include_str!("../../../README.md"), include_str!("../../../docs/testing/README.md")] {
         let blocks: Vec<&str> = page.split("```rust").skip(1).filter_map(|rest| rest.split("```").next()).collect();
-        assert!(!blocks.is_empty());
+        assert_ne!(blocks, Vec::<&str>::new());
         for block in blocks {
             assert!(example.contains(&lines(block)), "{block}");
         }

@@ -92,7 +92,7 @@ fn answers(
 fn reads_data(moment: &Moment<'_>, may_be_corrupt: bool) -> Option<bool> {
     let reason = moment.world.ledger_reason(moment.file);
     // A server that was removed from the chain may still answer, but guarantees nothing.
-    let in_sync = moment.world.group_status(moment.group()).map(|status| status.members).unwrap_or_default();
+    let in_sync = moment.world.group_status(moment.group()).map_or_default(|status| status.members);
     let through = match moment.is_on("apportioned_reads") {
         true => in_sync,
         // A site answers with what it has, so a client may have to ask several.

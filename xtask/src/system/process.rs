@@ -55,7 +55,7 @@ pub fn find(program: impl AsRef<OsStr>) -> Option<PathBuf> {
 /// Like [`find`], but with every program of this name, in the order of the search.
 pub fn find_all(program: &str) -> Vec<PathBuf> {
     let path = env::join_paths(search_path()).ok();
-    which::which_in_global(program, path).map(Iterator::collect).unwrap_or_default()
+    which::which_in_global(program, path).map_or_default(Iterator::collect)
 }
 
 /// Runs a quick command and returns its standard output, or `None` if it fails.

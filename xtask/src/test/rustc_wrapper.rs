@@ -51,7 +51,7 @@ mod tests {
     fn only_the_unit_tests_of_the_named_crates_lose_their_optimization() {
         let more = |line: &str| more_arguments(&line.split(' ').map(OsString::from).collect::<Vec<_>>());
         assert_eq!(more("--crate-name replicarium_engine src/lib.rs --test"), ["-Copt-level=0"]);
-        assert!(more("--crate-name replicarium_engine src/lib.rs --crate-type lib").is_empty());
-        assert!(more("--crate-name random tests/random/main.rs --test").is_empty());
+        assert_eq!(more("--crate-name replicarium_engine src/lib.rs --crate-type lib"), Vec::<&str>::new());
+        assert_eq!(more("--crate-name random tests/random/main.rs --test"), Vec::<&str>::new());
     }
 }

@@ -124,7 +124,7 @@ impl Suite {
 
     /// Its name on the command line.
     pub fn name(self) -> String {
-        self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
+        self.to_possible_value().map_or_default(|value| value.get_name().to_owned())
     }
 
     /// Its heading in the output.
@@ -217,6 +217,6 @@ mod tests {
         assert_eq!(lines[0], "  cargo test               native, without its slow tests");
         assert_eq!(lines[1], "  cargo xtask test         journeys");
         assert!(lines[2].starts_with("  cargo xtask test --ci    native, tikv, lab"), "{lines:?}");
-        assert!(Suite::left_out(&Suite::chosen(&[], &[], Level::Deep(1))).is_empty());
+        assert_eq!(Suite::left_out(&Suite::chosen(&[], &[], Level::Deep(1))), Vec::<String>::new());
     }
 }

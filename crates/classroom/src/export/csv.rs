@@ -27,7 +27,7 @@ pub fn csv(class: &Class<'_>) -> Result<String> {
         let student = &row.student;
         let notes = row.all_notes().collect::<Vec<_>>().join(" ");
         let problem = row.problem().unwrap_or_default();
-        let tries = row.tries.map(|tries| tries.to_string()).unwrap_or_default();
+        let tries = row.tries.map_or_default(|tries| tries.to_string());
         let rest = [problem, &notes, &student.name, student.any_id(), &student.email, row.status.into(), &tries];
         record.extend(rest.map(str::to_owned));
         records.push(record);

@@ -11,7 +11,7 @@ use crate::text::{list, quoted_path};
 
 /// The row's score out of this maximum. A row without a grade stays empty.
 fn share(row: &Row, maximum: Points) -> String {
-    row.score_out_of(maximum).map(|points| points.to_string()).unwrap_or_default()
+    row.score_out_of(maximum).map_or_default(|points| points.to_string())
 }
 
 /// A column of grades.

@@ -141,7 +141,7 @@ fn students(page: &mut String, class: &Class<'_>, site: &str) -> Result<()> {
     )?;
     for row in class.rows {
         let file = if row.label() == row.file { "" } else { &row.file };
-        let replay = row.review.replay.as_ref().map(|replay| link(site, replay, "Replay")).unwrap_or_default();
+        let replay = row.review.replay.as_ref().map_or_default(|replay| link(site, replay, "Replay"));
         writeln!(
             page,
             "<tr><th scope=\"row\">{}<small>{}</small></th><td class=\"short\">{}</td><td>{replay}</td><td>{}</td></tr>",
@@ -163,7 +163,7 @@ fn details(row: &Row, site: &str) -> Result<String> {
     }
     for criterion in row.missed() {
         let run = row.review.counterexamples.iter().find(|(id, _)| *id == criterion.id);
-        let run = run.map(|(_, run)| link(site, run, "See it fail")).unwrap_or_default();
+        let run = run.map_or_default(|(_, run)| link(site, run, "See it fail"));
         write!(
             cell,
             "<p>Missed: {} {run}<small>{}</small></p>",

@@ -78,7 +78,7 @@ pub fn apply<'a>(unmatched: Vec<Work<'a>>, roster: &Roster) -> Vec<Work<'a>> {
                 work.student = Student::default();
             }
             Match::Ambiguous(lines) => {
-                let path = work.uploads.first().map(|upload| upload.place.path.as_str()).unwrap_or_default();
+                let path = work.uploads.first().map_or_default(|upload| upload.place.path.as_str());
                 for line in lines {
                     candidates.entry(*line).or_default().push(path.to_owned());
                 }

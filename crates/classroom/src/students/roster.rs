@@ -105,7 +105,7 @@ impl Roster {
             )
         })?;
         let records = records(&text, delimiter, at + STUDENTS_LIMIT + HEADER_ROWS);
-        let first_row = records.get(at + 1).map(|record| record.cells.as_slice()).unwrap_or_default();
+        let first_row = records.get(at + 1).map_or_default(|record| record.cells.as_slice());
         let header = Header::new(&records[at].cells, first_row);
         header.check().with_context(|| format!("{file}, line {}", records[at].line))?;
         let mut roster = Self::default();

@@ -68,7 +68,7 @@ fn rows(lines: &mut Lines, report: &DatabaseReport) {
             caveats.push(caveat);
         }
         let number = caveats.iter().position(|caveat| Some(*caveat) == row.caveat.as_ref());
-        let mark = number.map(|index| format!(" [{}]", index + 1)).unwrap_or_default();
+        let mark = number.map_or_default(|index| format!(" [{}]", index + 1));
         vec![format!("{}{mark}", row.title), row.loss.text.clone(), row.outage.text.clone()]
     });
     lines.blank();

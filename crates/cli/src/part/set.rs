@@ -44,7 +44,7 @@ impl PartSet {
     fn add(&mut self, part: Part, model: Option<&(String, Job)>) {
         let other_count = self.count.filter(|count| *count != part.shard.count);
         if other_count.is_some() || model.is_some_and(|(_, job)| *job != part.job) {
-            let mut differences = model.map(|(_, job)| part.job.differences(job)).unwrap_or_default();
+            let mut differences = model.map_or_default(|(_, job)| part.job.differences(job));
             differences.extend(
                 other_count.map(|count| format!("another number of shards ({} instead of {count})", part.shard.count)),
             );

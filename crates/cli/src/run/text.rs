@@ -196,8 +196,8 @@ impl RunReport {
             lines.head("Steps");
         }
         for (number, step) in (1..).zip(&self.steps) {
-            let at = step.time_ms.map(|time_ms| format!(" at {}", seconds(time_ms))).unwrap_or_default();
-            let of = step.variation.map(|number| format!(" in variation {number}")).unwrap_or_default();
+            let at = step.time_ms.map_or_default(|time_ms| format!(" at {}", seconds(time_ms)));
+            let of = step.variation.map_or_default(|number| format!(" in variation {number}"));
             lines.add(format_args!("{number}. ({}{at}{of}) {}", step.fulfilment.as_str(), step.text));
             for problem in &step.problems {
                 lines.add(format_args!("   {problem}"));

@@ -110,7 +110,7 @@ impl Builder {
             return Err(Error::new(ErrorKind::Invalid, "servers: a cluster needs at least one"));
         }
         let Some(preset) = self.preset_override() else {
-            let cluster = servers.map(|count| format!("[cluster]\nservers = {count}\n\n")).unwrap_or_default();
+            let cluster = servers.map_or_default(|count| format!("[cluster]\nservers = {count}\n\n"));
             let with_client =
                 |policy: Policy| parse(&format!("{cluster}{}", retrying_client(policy.description())), &self.overrides);
             // The client depends on the protocol, which only the parsed overrides show.

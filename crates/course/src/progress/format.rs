@@ -161,7 +161,7 @@ impl Progress {
         let mut text = self.text();
         for id in self.ids() {
             let standing = self.standing(learner, id);
-            let step = toml_string(standing.draft().map(|draft| draft.step).unwrap_or_default().word());
+            let step = toml_string(standing.draft().map_or_default(|draft| draft.step).word());
             let _ = write!(text, "\n[exercise.{}]\nstep = {step}\n", toml_string(id));
             let _ = writeln!(text, "done = {}\ntries = {}", standing.is_done(), standing.tries());
         }
@@ -189,7 +189,7 @@ impl Record {
 impl GradedTry {
     pub(super) fn text(&self) -> String {
         let score = self.score.map(|score| {
-            let maximum = score.maximum.map(|maximum| format!(", of = {maximum}")).unwrap_or_default();
+            let maximum = score.maximum.map_or_default(|maximum| format!(", of = {maximum}"));
             format!("{{ points = {}{maximum} }}", score.points)
         });
         let mut fields = Fields::default();

@@ -12,7 +12,7 @@ pub(super) struct Register {
 
 impl Register {
     pub(super) fn new(text: Option<String>, time: Timestamp) -> Self {
-        text.map(|text| Self { time, text }).unwrap_or_default()
+        text.map_or_default(|text| Self { time, text })
     }
 
     pub(super) fn value(&self) -> Option<&str> {

@@ -239,6 +239,6 @@ impl Standing {
     fn provenance_of(&self, one: &GradedTry) -> Provenance {
         let delay = u32::from(self.is_from_later_start(one));
         let tries = (one.number > 0).then_some(one.number.saturating_add(delay));
-        Provenance { tries, ..one.streak.as_ref().map(Streak::provenance).unwrap_or_default() }
+        Provenance { tries, ..one.streak.as_ref().map_or_default(Streak::provenance) }
     }
 }

@@ -62,7 +62,7 @@ struct BestForm {
 
 pub(super) fn read(document: &Document<'_>) -> Result<StoredProgress, ExerciseError> {
     let form: ProgressForm = document.read()?;
-    let owner = form.student.as_deref().map(learner::key_of).unwrap_or_default();
+    let owner = form.student.as_deref().map_or_default(learner::key_of);
     let student = Register::new(form.student, TIME);
     let last = Register::new(form.last, TIME);
     let mut progress = Progress { last, first_student: student.clone(), student, ..Progress::default() };

@@ -111,8 +111,7 @@ impl Submission {
     /// A submission with the settings and commands of `trial`, or an empty one for `None`.
     #[must_use]
     pub fn of(exercise: &Exercise, trial: Option<&Trial>) -> Self {
-        let (overrides, commands) =
-            trial.map(|trial| (trial.overrides.clone(), trial.commands.clone())).unwrap_or_default();
+        let (overrides, commands) = trial.map_or_default(|trial| (trial.overrides.clone(), trial.commands.clone()));
         Self { overrides, commands, ..Self::new(exercise) }
     }
 

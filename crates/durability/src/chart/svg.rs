@@ -39,7 +39,7 @@ pub(super) fn draw(chart: &Chart<'_>, width: f64, height: f64) -> String {
             "<g class='goal' color='#00694a' fill='currentColor'><path d='{}' stroke='currentColor' \
              stroke-dasharray='8 4'/>{}</g>",
             rule(nines.at(goal)),
-            layout.goal_label.map(|area| label(area, "goal")).unwrap_or_default()
+            layout.goal_label.map_or_default(|area| label(area, "goal"))
         ));
     }
     parts.extend(layout.marks.iter().map(design));

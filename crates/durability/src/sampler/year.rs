@@ -25,7 +25,7 @@ impl Year {
         let length = parameters.window();
         let end = random.uniform();
         let group = random.below(parameters.groups());
-        let window = forced.map(|way| Window::draw(parameters, way, end, random)).unwrap_or_default();
+        let window = forced.map_or_default(|way| Window::draw(parameters, way, end, random));
         let members = members_by_shard(parameters, cluster.members(group), &window, random);
         let is_in_window = |time: f64| forced.is_some() && end - length <= time && time <= end;
 

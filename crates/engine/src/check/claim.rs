@@ -239,7 +239,7 @@ impl fmt::Display for Claim {
             }
             Self::Waited { server, wait } => write_wait(formatter, *server, wait),
             Self::Restorable { backup, to, version } => {
-                let to = to.map(|to| format!(" to {}", exact(to))).unwrap_or_default();
+                let to = to.map_or_default(|to| format!(" to {}", exact(to)));
                 write!(formatter, "A restore from {backup}{to} would bring back {version}")
             }
             Self::Gone

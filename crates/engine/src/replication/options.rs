@@ -154,7 +154,7 @@ impl ClientOptions {
     /// A client's options.
     #[must_use]
     pub fn of(&self, client: ClientId) -> OperationOptions {
-        self.iter().find(|(known, _)| *known == client).map(|(_, options)| options).unwrap_or_default()
+        self.iter().find(|(known, _)| *known == client).map_or_default(|(_, options)| options)
     }
 
     /// Sets a client's options. Returns `false`, and changes nothing, if too many other clients have some.

@@ -96,7 +96,7 @@ fn an_update_waits_for_its_past_also_through_a_restart() {
     group.deliver(S1, S2);
     write(&mut group[S2], 2, 2);
     group.deliver(S2, S3);
-    assert!(group[S3].versions().is_empty());
+    assert_eq!(group[S3].versions(), Vec::<u64>::new());
     group[S3].restart();
     group.deliver(S1, S3);
     assert_eq!(group[S3].versions(), [2]);

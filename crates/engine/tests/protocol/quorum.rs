@@ -223,7 +223,7 @@ fn a_corrupt_value_is_not_stored() {
     group[S1].rot();
     group[S1].receive(S3, Message::Pull { file: FILE });
     assert!(group.deliver(S1, S3));
-    assert!(group[S3].versions().is_empty());
+    assert_eq!(group[S3].versions(), Vec::<u64>::new());
 }
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -115,7 +115,7 @@ impl Analyses {
     }
 
     pub(crate) fn view_why(&self, act: &Callback<Act>) -> Html {
-        self.why.as_ref().map(|question| why::draw(&question.shown, act)).unwrap_or_default()
+        self.why.as_ref().map_or_default(|question| why::draw(&question.shown, act))
     }
 }
 

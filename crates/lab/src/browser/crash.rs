@@ -43,7 +43,7 @@ fn on_panic(info: &PanicHookInfo<'_>) {
     if STOPPED.replace(true) {
         return;
     }
-    let link = LAST_GOOD.with(|last| last.try_borrow().map(|link| link.clone()).unwrap_or_default());
+    let link = LAST_GOOD.with(|last| last.try_borrow().map_or_default(|link| link.clone()));
     let report = serde_json::json!({ "message": message, "link": link });
     embedding::emit("replicarium-panic", &report.to_string());
 }

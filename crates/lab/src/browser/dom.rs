@@ -40,8 +40,7 @@ pub(crate) fn parameter(name: &str) -> Option<String> {
 pub(crate) fn fragment() -> String {
     window()
         .and_then(|window| window.location().hash().ok())
-        .map(|hash| hash.trim_start_matches('#').to_owned())
-        .unwrap_or_default()
+        .map_or_default(|hash| hash.trim_start_matches('#').to_owned())
 }
 
 /// The viewport's width and height, in pixels.

@@ -73,7 +73,7 @@ pub(crate) fn chosen(take: &Callback<Vec<web_sys::File>>) -> Callback<Event> {
     Callback::from(move |event: Event| {
         let field: HtmlInputElement = event.target_unchecked_into();
         let list = field.files();
-        let files = list.map(|list| (0..list.length()).filter_map(|at| list.get(at)).collect()).unwrap_or_default();
+        let files = list.map_or_default(|list| (0..list.length()).filter_map(|at| list.get(at)).collect());
         take.emit(files);
         field.set_value("");
     })

@@ -28,7 +28,7 @@ async fn files(reader: &FileSystemDirectoryReader) -> Vec<File> {
         let some = Promise::new(&mut |resolve, reject| {
             reader.read_entries_with_callback_and_callback(&resolve, &reject).ok();
         });
-        let entries: Array = JsFuture::from(some).await.map(JsValue::unchecked_into).unwrap_or_default();
+        let entries: Array = JsFuture::from(some).await.map_or_default(JsValue::unchecked_into);
         if entries.length() == 0 {
             break;
         }

@@ -52,9 +52,7 @@ pub(crate) fn form(typed: Option<&str>, act: &Callback<Act>) -> Html {
         let field = field.clone();
         act.reform(move |event: SubmitEvent| {
             event.prevent_default();
-            Act::Course(CourseAct::Student(
-                field.cast::<HtmlInputElement>().map(|field| field.value()).unwrap_or_default(),
-            ))
+            Act::Course(CourseAct::Student(field.cast::<HtmlInputElement>().map_or_default(|field| field.value())))
         })
     };
     html! {

@@ -22,7 +22,7 @@ pub(crate) fn of_draft(draft: &Draft, session: &Session, view: Shared<View>, act
     } else {
         Opened::new_file(session, &view)
     };
-    let writer = draft.client.map(|client| format!(" as {client}")).unwrap_or_default();
+    let writer = draft.client.map_or_default(|client| format!(" as {client}"));
     let upload = (*draft == Draft::default()).then(|| upload(&act));
     html! { <FileDialog key="write" title={format!("Write a file{writer}")} {opened} client={draft.client} {view} {act}>{ upload }</FileDialog> }
 }

@@ -61,7 +61,7 @@ pub(super) fn conditions(form: &Form<'_>, path: &str, label: &str) -> Html {
 /// Describes a condition in words, or returns its source text if it can't be parsed.
 pub(super) fn says(entry: &Field) -> String {
     let written = entry.between_braces();
-    let time = entry.get("time").map(|time| format!(", at {}", time.said())).unwrap_or_default();
+    let time = entry.get("time").map_or_default(|time| format!(", at {}", time.said()));
     let mut bare = entry.clone();
     if let Field::Table(fields) = &mut bare {
         fields.retain(|(key, _)| key != "time" && key != "because");

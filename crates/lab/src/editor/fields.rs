@@ -184,6 +184,6 @@ pub(super) fn sentence(message: &str) -> String {
     let message = message.split(", since the kind is ").next().unwrap_or(message);
     let message = message.replace("[[…", "").replace("[[", "").replace("]]", "");
     let mut letters = message.trim_end_matches('.').chars();
-    let first = letters.next().map(|letter| letter.to_uppercase().to_string()).unwrap_or_default();
+    let first = letters.next().map_or_default(|letter| letter.to_uppercase().to_string());
     format!("{first}{}.", letters.as_str())
 }

@@ -273,7 +273,7 @@ impl Editor {
     fn load(&mut self, ctx: &Context<Self>, file: &str, bytes: &[u8]) -> Result<(), String> {
         let decoded = crate::text_file::decode(file, bytes)?;
         let draft = Draft::open(file, &decoded.text)?;
-        let note = decoded.note(file).map(|note| format!(" {note}.")).unwrap_or_default();
+        let note = decoded.note(file).map_or_default(|note| format!(" {note}."));
         self.replace(ctx, draft, format!("Opened {file}.{note}"));
         Ok(())
     }

@@ -98,7 +98,7 @@ impl Work {
         let is_new = |run: &Trial| {
             solution.is_none_or(|known| (&known.overrides, &known.commands) != (&run.overrides, &run.commands))
         };
-        let near = solution.map(|solution| near(&exercise, solution)).unwrap_or_default();
+        let near = solution.map_or_default(|solution| near(&exercise, solution));
         let mut tries: Vec<Trial> = run.filter(is_new).into_iter().chain(near).collect();
         // Skip the attempts that the exercise doesn't allow.
         tries.retain(|one| {
@@ -168,7 +168,7 @@ impl Work {
 
 /// The examiner's commands, which run whatever the learner does. Those of the first criterion represent all criteria.
 fn examined(exercise: &Exercise) -> Vec<TimedCommand> {
-    exercise.criteria.first().map(|criterion| criterion.commands.clone()).unwrap_or_default()
+    exercise.criteria.first().map_or_default(|criterion| criterion.commands.clone())
 }
 
 fn with_solution(exercise: &Exercise) -> Running {

@@ -80,7 +80,7 @@ impl Exporter {
     }
 
     pub(crate) fn view(&self, act: &Callback<Act>) -> Html {
-        self.events.as_ref().map(|export| export.view(act)).unwrap_or_default()
+        self.events.as_ref().map_or_default(|export| export.view(act))
     }
 }
 

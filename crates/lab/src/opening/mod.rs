@@ -75,7 +75,7 @@ impl Pending {
     /// The progress card, or nothing if it isn't due yet.
     pub(crate) fn draw(&self, cancel: Callback<MouseEvent>) -> Html {
         let doing = if self.shows_card { self.opening.doing() } else { None };
-        doing.map(|doing| waiting::draw(&self.what, doing, cancel)).unwrap_or_default()
+        doing.map_or_default(|doing| waiting::draw(&self.what, doing, cancel))
     }
 }
 

@@ -38,7 +38,7 @@ impl Opener {
     pub(crate) fn open(&mut self, request: OpenRequest, out: &mut Effects) {
         let OpenRequest { title, opening, on_success, on_failure } = request;
         // When openings replace each other, a failure restores the state from before the first.
-        let rollback = self.job.take().map(|old| old.rollback).unwrap_or_default();
+        let rollback = self.job.take().map_or_default(|old| old.rollback);
         self.job = Some(Job { pending: Pending::new(title, opening), on_success, on_failure, rollback });
         out.send(Act::Opening(OpeningAct::Slice));
     }

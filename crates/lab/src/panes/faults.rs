@@ -33,7 +33,7 @@ fn chooser(id: &str, label: &str, choices: Choices, locks: &Locks, act: &Callbac
                 field.set_value(present);
             }
             let chosen = choices.iter().find(|choice| choice.slug == value);
-            for command in chosen.map(|choice| choice.commands.clone()).unwrap_or_default() {
+            for command in chosen.map_or_default(|choice| choice.commands.clone()) {
                 act.emit(Act::Apply(command));
             }
         })

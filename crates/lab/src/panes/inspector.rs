@@ -78,7 +78,7 @@ fn details(
     let serves = service::serves_only(view);
     let protocol = view.policy.description();
     let roles = protocol.roles();
-    let latest_epoch = roles.map(|roles| format!("Latest {} seen", roles.epoch)).unwrap_or_default();
+    let latest_epoch = roles.map_or_default(|roles| format!("Latest {} seen", roles.epoch));
     // The protocol's own lines tell a candidate from a follower, which the view does not.
     let has_own_role = server.status == ServerStatus::Up && !lines.is_empty() && protocol.has_elections();
     let state = if has_own_role { labels::status(server.status) } else { labels::state(server, view) };

@@ -118,7 +118,7 @@ impl Sidebar {
         }
         let server = if self.tab == Tab::Inspect { self.inspected } else { None };
         if is_due || self.details.server != server {
-            self.details = server.map(|server| ServerDetails::of(server, session, snapshot)).unwrap_or_default();
+            self.details = server.map_or_default(|server| ServerDetails::of(server, session, snapshot));
         }
     }
 

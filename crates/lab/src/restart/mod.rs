@@ -66,7 +66,7 @@ fn start_entry(session: Session, out: &mut Effects) {
 }
 
 fn from_file(scenario: &Arc<Scenario>, note: Option<String>, start: Start, out: &mut Effects) {
-    let advice = scenario.advice().map(|advice| format!(" It uses an older format: {advice}.")).unwrap_or_default();
+    let advice = scenario.advice().map_or_default(|advice| format!(" It uses an older format: {advice}."));
     let message = format!("Now running the scenario from {}.{advice}", scenario.file_name());
     out.open(scenario.title(), Opening::new(scenario, scenario.seed), move |opened, out| {
         let chaos = opened.session.chaos_notice(opened.session.scenario().until);

@@ -197,7 +197,7 @@ impl DiagramState {
         };
         let here = self.spot(session, pinned);
         let elsewhere = |event: &EventId| self.spot(session, *event) != here;
-        let back = self.tip.map(|tip| self.causality.chain(session, tip)).unwrap_or_default();
+        let back = self.tip.map_or_default(|tip| self.causality.chain(session, tip));
         let pinned_index = back.iter().position(|event| *event == pinned);
         let along = pinned_index
             .and_then(|index| back[index + 1..].iter().find(|event| elsewhere(event)).or(back.get(index + 1)));

@@ -144,7 +144,7 @@ impl Component for LabStage {
                 <>
                     <Walls view={view.clone()} layout={layout.clone()} start={*start} act={has_menus.then(|| act.clone())} />
                     { rings(marked, layout) }
-                    { self.drag.as_ref().map(Drag::draw).unwrap_or_default() }
+                    { self.drag.as_ref().map_or_default(Drag::draw) }
                 </>
             }
         });

@@ -93,8 +93,7 @@ impl Drag {
                 return html! { <svg class="overlay"><polyline class="stroke" points={points.join(" ")} /></svg> };
             }
         };
-        rect.map(|rect| html! { <div class="ghost" data-box={data_box(rect.moved(self.offset()))} /> })
-            .unwrap_or_default()
+        rect.map_or_default(|rect| html! { <div class="ghost" data-box={data_box(rect.moved(self.offset()))} /> })
     }
 
     /// What the finished drag does.

@@ -386,7 +386,7 @@ impl MenuContext<'_> {
         let first = self.view.clients.first().map(|first| first.id).filter(|first| *first != client);
         let request = if let Some(service) = service::only(self.view) {
             let title = format!("Call {}", labels::fit(&service, 16));
-            let hint = first.map(|first| format!("{first} sends the call")).unwrap_or_default();
+            let hint = first.map_or_default(|first| format!("{first} sends the call"));
             self.apply("client-call", title, &hint, Command::Call { service })
         } else {
             let draft = Draft { client: first.map(|_| client), ..Draft::default() };

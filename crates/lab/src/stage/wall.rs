@@ -83,7 +83,7 @@ mod tests {
     #[test]
     fn a_partition_is_one_wall() {
         let (mut session, _) = stage();
-        assert!(partitions(&session.view()).is_empty());
+        assert_eq!(partitions(&session.view()), []);
         let side = vec![NodeId::Server(ServerId(2))];
         session.apply(Command::Partition { side: side.clone(), direction: Direction::Both }).expect("it is possible");
         let view = session.view();

@@ -250,7 +250,7 @@ impl Draft {
             }
             text.push_str(&DraftStep { highlight: Vec::new(), ..step }.to_toml(None));
         }
-        Some(Scenario::parse("steps.toml", &text).map(|scenario| scenario.presentation().steps).unwrap_or_default())
+        Some(Scenario::parse("steps.toml", &text).map_or_default(|scenario| scenario.presentation().steps))
     }
 
     /// How many steps describe this run's own actions. None if the draft is another run's: it describes actions, and none

@@ -197,7 +197,7 @@ impl Player {
         self.is_story_saved = true;
         if is_new {
             // An upload may just have caused a notice.
-            let earlier = self.context.notice.take().map(|text| text + " ").unwrap_or_default();
+            let earlier = self.context.notice.take().map_or_default(|text| text + " ");
             self.context.show_notice(earlier + "What you wrote is saved in the lab, under “Your runs”.");
         }
     }
@@ -230,7 +230,7 @@ impl Player {
         if matches!(message, Message::Search(SearchMessage::LeaveFailure)) && !has_way_back {
             return Vec::new();
         }
-        self.mode.story().map(|story| story.discarded_by(message)).unwrap_or_default()
+        self.mode.story().map_or_default(|story| story.discarded_by(message))
     }
 
     fn handle(&mut self, message: Message) -> Outcome {

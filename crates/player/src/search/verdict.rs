@@ -26,7 +26,7 @@ pub(crate) fn sentence(result: &SearchResult) -> String {
     if !coverage.goals.contains(&SearchGoal::LostWrite) {
         return result.sentence.clone();
     }
-    let bound = coverage.bound_sentence().map(|bound| format!(" {bound}")).unwrap_or_default();
+    let bound = coverage.bound_sentence().map_or_default(|bound| format!(" {bound}"));
     if coverage.faults > 0 && coverage.fatal_disks().is_some_and(|fatal| fatal <= lost_disks(coverage)) {
         return format!("This design can lose a write, although {runs} with the chosen faults didn't show it.{bound}");
     }

@@ -99,7 +99,7 @@ fn wins(
     let name = caption.claim(StoryClaim::TookOver { server, group: id, epoch: term });
     let leaders: Vec<_> = if group.group == id { running(group, ConsensusRole::Leader).collect() } else { Vec::new() };
     let winner = leaders.iter().find(|one| one.id == server && one.term == term);
-    let mut voters = winner.map(|winner| winner.votes.clone()).unwrap_or_default();
+    let mut voters = winner.map_or_default(|winner| winner.votes.clone());
     voters.retain(|voter| *voter != server);
     voters.sort_unstable();
     let by = if voters.is_empty() {
@@ -107,7 +107,7 @@ fn wins(
     } else {
         format!(", with votes from {}", caption.claim(StoryClaim::VotedFor { server, term, voters }))
     };
-    let scope = adjustable_name(id, session).map(|file| format!(" of {file}")).unwrap_or_default();
+    let scope = adjustable_name(id, session).map_or_default(|file| format!(" of {file}"));
     caption.sentence(Tone::Good, &format!("{name} is elected leader{scope}")).then(&format!(" for term {term}{by}."));
     if let Some(rival) = leaders.iter().find(|other| other.id != server && other.term <= term) {
         deposed(caption, rival, id);
@@ -132,7 +132,7 @@ pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView, session: 
         }
         Some(leader) if group.status.leader == Some(leader.id) => {
             let leads = caption.claim(StoryClaim::Leads { server: leader.id, group: group.group, term: leader.term });
-            let scope = adjustable_name(group.group, session).map(|file| format!(" for {file}")).unwrap_or_default();
+            let scope = adjustable_name(group.group, session).map_or_default(|file| format!(" for {file}"));
             caption.say(&format!("{leads}{scope}."));
         }
         Some(leader) => deposed(caption, leader, group.group),

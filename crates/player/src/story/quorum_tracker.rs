@@ -63,11 +63,11 @@ impl QuorumTracker {
             }
             EventKind::QuorumReached { file, operation, ref servers, .. } => {
                 let last = self.written.iter().find(|write| write.file == file);
-                let (written, by) = last.map(|write| (write.version, write.servers.clone())).unwrap_or_default();
+                let (written, by) = last.map_or_default(|write| (write.version, write.servers.clone()));
                 let is_concurrent =
                     last.is_some_and(|write| write.last_concurrent.is_none_or(|last| operation <= last));
                 let sets = Sets { version: None, written: by, read: sorted(servers) };
-                let options = session.options(operation).or(last.map(|write| write.options).unwrap_or_default());
+                let options = session.options(operation).or(last.map_or_default(|write| write.options));
                 self.reads.retain(|(known, _)| *known != operation);
                 self.reads.push((operation, Gathered { options, written, is_concurrent, sets, siblings: Vec::new() }));
             }

@@ -63,7 +63,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         Beat::Stored { server, file, version, ref servers } => {
             let verb = if servers.len() == 1 { "has" } else { "have" };
             let servers = caption.claim(StoryClaim::WriteQuorum { file, version, servers: servers.clone() });
-            let version = version.map(|version| format!(" {version}")).unwrap_or_default();
+            let version = version.map_or_default(|version| format!(" {version}"));
             caption.say(&format!("{servers} {verb} acknowledged {}{version},", name(file)));
             caption.say(&format!("so {server} confirms the write."));
         }

@@ -59,7 +59,7 @@ fn only_possible_settings_are_offered() {
         [&["N 2", "N 3"][..], &["W 1", "W 2", "W 3"], &["R 1", "R 2", "R 3"]]
     );
     assert_eq!(texts(&settings::selectors(&chosen(scenario, "R 3"))[0]), ["N 3"]);
-    assert!(settings::selectors(built_in("first-look")).is_empty());
+    assert_eq!(settings::selectors(built_in("first-look")), []);
 }
 
 #[test]

@@ -102,7 +102,7 @@ fn going_back_and_returning_after_an_action_show_the_step_as_it_was() {
     assert!(story.caption().is_none() && run.caption().text().contains("S3"), "{}", run.caption().text());
     story.go_to(&mut run, story.index(), true);
     assert_eq!((statuses(&run), story.caption().unwrap().text()), (second, "S1 dies.".to_owned()));
-    assert!(run.session().commands().is_empty());
+    assert_eq!(run.session().commands(), []);
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn a_step_has_the_same_picture_at_any_pace() {
     };
     let patient = pictures(300);
     assert!(patient.iter().any(|comparison| comparison.earlier.is_some()));
-    assert!(pictures(1) == patient);
+    assert_eq!(pictures(1), patient);
     for (index, expected) in patient.iter().enumerate() {
         let (mut story, mut run) = open(scenario).unwrap();
         story.go_to(&mut run, index, false);

@@ -33,7 +33,7 @@ pub(super) fn Edits(Props { data_type, value, edit }: &Props) -> Html {
     }
     let field = item.clone();
     let onsubmit = edit.reform(move |_: SubmitEvent| {
-        Edit::Add(field.cast::<HtmlInputElement>().map(|field| field.value().trim().to_owned()).unwrap_or_default())
+        Edit::Add(field.cast::<HtmlInputElement>().map_or_default(|field| field.value().trim().to_owned()))
     });
     let removal = |line: &str| button(format!("Remove {line}"), Edit::Remove(line.to_owned()));
     html! {

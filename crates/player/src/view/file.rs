@@ -28,7 +28,7 @@ const PREVIEW_BYTES: usize = 2_000;
 pub(super) type Form = fn(&Mode, Option<(ServerId, FileId)>, Callback<Action>) -> Html;
 
 part!(pub(super) FORM: Form in file = |mode, copy, act| {
-    Opened::in_player(mode, copy).map(|opened| html! { <FileForm {opened} {act} /> }).unwrap_or_default()
+    Opened::in_player(mode, copy).map_or_default(|opened| html! { <FileForm {opened} {act} /> })
 });
 
 /// The properties of a [`FileForm`].
@@ -221,7 +221,7 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
         act.reform(move |_: SubmitEvent| {
             let name =
                 name.cast::<HtmlInputElement>().map_or_else(|| file.clone(), |field| field.value().trim().to_owned());
-            let text = text.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default();
+            let text = text.cast::<HtmlTextAreaElement>().map_or_default(|field| field.value());
             let content = Content::new(text.as_bytes());
             file_draft::discard();
             match site {

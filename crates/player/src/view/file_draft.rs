@@ -33,7 +33,7 @@ pub(super) fn keeper(proposed: Fields, name: NodeRef, text: NodeRef) -> Callback
     Callback::from(move |_| {
         let typed = Fields {
             name: name.cast::<HtmlInputElement>().map_or_else(|| proposed.name.clone(), |field| field.value()),
-            text: text.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default(),
+            text: text.cast::<HtmlTextAreaElement>().map_or_default(|field| field.value()),
         };
         DRAFT.set((typed != proposed).then(|| Draft { form: proposed.name.clone(), typed }));
     })

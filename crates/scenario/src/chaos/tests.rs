@@ -66,7 +66,7 @@ fn changing_one_rate_or_adding_a_server_does_not_move_other_faults() {
     let without_kills = Chaos { kill: FaultRate::default(), ..everything() }.schedule(&three, &files(), 5);
     let four = everything().schedule(&WorldSettings::with_servers(4), &files(), 5);
     for server in [ServerId(1), ServerId(2), ServerId(3)] {
-        assert!(!crashes(&before, server).is_empty());
+        assert_ne!(crashes(&before, server), []);
         assert_eq!(crashes(&before, server), crashes(&without_kills, server));
         assert_eq!(crashes(&before, server), crashes(&four, server));
     }
@@ -115,5 +115,5 @@ fn chaos_beyond_the_limits_is_refused() {
     assert!(matches!(endless.check(&settings), Err(ChaosError::TooMany(_))));
     assert!(endless.schedule(&settings, &files(), 1).len() <= 100_001);
     let endless_rot = Chaos { rot: everything().rot, until: endless.until, ..Chaos::default() };
-    assert!(endless_rot.schedule(&settings, &[], 1).is_empty());
+    assert_eq!(endless_rot.schedule(&settings, &[], 1), []);
 }

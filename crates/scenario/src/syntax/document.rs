@@ -86,7 +86,7 @@ impl<'a> Document<'a> {
         let mut root = line_ends::parse(source).map_err(|error| {
             let place = error.span().map_or(ScenarioPlace::Whole, |span| line(source, span.start));
             let text = if let ScenarioPlace::Line(number) = place { source.lines().nth(number - 1) } else { None };
-            let cause = text.and_then(encoding::typography).map(|cause| format!("; {cause}")).unwrap_or_default();
+            let cause = text.and_then(encoding::typography).map_or_default(|cause| format!("; {cause}"));
             let message = format!("invalid TOML: {}{cause}", one_line(error.message()));
             ScenarioError { file: file.to_owned(), place, field: String::new(), message }
         })?;

@@ -13,7 +13,7 @@ pub(crate) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
     let mut servers = settings.servers.len();
     if let Some((protocol, name, message)) = settings.conflict(&policy, servers) {
         let is_other = |(_, other): &(&str, ProtocolKind)| *other == protocol && protocol != policy.files;
-        let table = ProtocolKind::with_rules().find(is_other).map(|(word, _)| format!("{word}.")).unwrap_or_default();
+        let table = ProtocolKind::with_rules().find(is_other).map_or_default(|(word, _)| format!("{word}."));
         return Err(Problem::new(format!("protocol.{table}{name}"), message));
     }
     let of_copies = |field: String, protocol: ProtocolKind, factor: u8, servers: usize| {

@@ -20,8 +20,7 @@ struct Line {
 }
 
 fn time_bounds(least: Option<Span>, most: Option<Span>) -> String {
-    let field =
-        |name, bound: Option<Span>| bound.map(|bound| format!(", {name} = \"{}\"", exact(bound))).unwrap_or_default();
+    let field = |name, bound: Option<Span>| bound.map_or_default(|bound| format!(", {name} = \"{}\"", exact(bound)));
     field("least", least) + &field("most", most)
 }
 

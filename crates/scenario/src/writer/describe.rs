@@ -49,7 +49,7 @@ pub fn describe(condition: &Condition) -> String {
         Condition::Primaries(1) => "1 server believes it is the primary".to_owned(),
         Condition::Primaries(count) => format!("{count} servers believe they are the primary"),
         Condition::Consistency { file, level, holds } => {
-            let of = file.as_ref().map(|file| format!(" of {file}")).unwrap_or_default();
+            let of = file.as_ref().map_or_default(|file| format!(" of {file}"));
             match (level, holds) {
                 (Level::Linearizable, _) => {
                     format!("the history{of} is {}linearizable", if *holds { "" } else { "not " })

@@ -131,7 +131,7 @@ impl Session {
             let name = self.file_name(file);
             let cure = match (self.world.is_data_lost(file), self.advice(file)) {
                 (true, advice) => {
-                    let advice = advice.map(|advice| format!(" {advice}")).unwrap_or_default();
+                    let advice = advice.map_or_default(|advice| format!(" {advice}"));
                     let restore = if self.restorable(file).is_some() { "restore, " } else { "" };
                     format!(
                         "Acknowledged data of {name} is lost.{advice} The backup skips {name} until you {restore}rewrite or delete that file."

@@ -84,7 +84,7 @@ impl Session {
     /// The latest times in which no request succeeded, oldest first. Slow successes are no outage.
     #[must_use]
     pub fn outages(&self) -> Vec<Outage> {
-        self.observer.meter.as_ref().map(|meter| meter.outages(self.now())).unwrap_or_default()
+        self.observer.meter.as_ref().map_or_default(|meter| meter.outages(self.now()))
     }
 
     /// The invariant violations so far, oldest first.

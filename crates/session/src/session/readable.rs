@@ -74,7 +74,7 @@ fn violation(row: &LedgerRow, finding: &ReadFinding, at: Time) -> Option<Violati
     let is_safe = row.verdict == Verdict::Safe;
     let is_deleted = row.verdict == Verdict::Deleted;
     let name = &row.name;
-    let version = row.acknowledged.map(|version| format!("{version} of ")).unwrap_or_default();
+    let version = row.acknowledged.map_or_default(|version| format!("{version} of "));
     let what = match finding {
         ReadFinding::Other if is_deleted => "a client that reads it gets an earlier version".to_owned(),
         ReadFinding::Nothing => "a client that reads it finds no such file".to_owned(),

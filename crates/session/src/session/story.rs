@@ -82,7 +82,7 @@ impl Session {
             StepMoment::Time(time) => self.start + time,
             StepMoment::Event { kind, node, after } => {
                 let found = self.run_to_event(|event| matches(kind, node, event), known, end);
-                let of = node.map(|node| format!(" of {}", self.names().label(node))).unwrap_or_default();
+                let of = node.map_or_default(|node| format!(" of {}", self.names().label(node)));
                 let missing = || format!("There is no \"{}\" event{of} from {previous} to the end.", kind.keyword());
                 found.ok_or_else(missing)? + after
             }

@@ -162,8 +162,7 @@ impl Writer<'_> {
         }
         let struck =
             if value("text-decoration-line") == "line-through" { r#" text-decoration="line-through""# } else { "" };
-        let spacing =
-            length("letter-spacing").map(|spacing| format!(r#" letter-spacing="{spacing:.2}""#)).unwrap_or_default();
+        let spacing = length("letter-spacing").map_or_default(|spacing| format!(r#" letter-spacing="{spacing:.2}""#));
         let font = format!(
             r#"font-weight="{}" font-size="{:.1}" font-family="{}" {}{spacing}{struck}{faded}"#,
             value("font-weight"),

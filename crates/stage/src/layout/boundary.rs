@@ -48,9 +48,9 @@ pub(super) fn between(behind: &[Rect], in_front: &[Rect], (width, height): (f64,
         let crossed: Vec<(Edge, Point)> = edges.into_iter().filter_map(|edge| Some((edge, crossing(edge)?))).collect();
         points.extend(crossed.iter().copied());
         let crossed: Vec<Edge> = crossed.into_iter().map(|(edge, _)| edge).collect();
-        for pair in crossed.chunks_exact(2) {
-            next.entry(pair[0]).or_default().push(pair[1]);
-            next.entry(pair[1]).or_default().push(pair[0]);
+        for &[first, second] in crossed.as_chunks().0 {
+            next.entry(first).or_default().push(second);
+            next.entry(second).or_default().push(first);
         }
     }
     chains(next).iter().map(|chain| simplify(&chain.iter().map(|edge| points[edge]).collect::<Vec<_>>())).collect()

@@ -131,7 +131,7 @@ impl Links<'_> {
             _ => healthy,
         };
         let cut_from = link.and_then(|link| link.cut_from);
-        let fault = match link.map(|link| link.quality).unwrap_or_default() {
+        let fault = match link.map_or_default(|link| link.quality) {
             LinkQuality { loss_per_mille: 1.., .. } => "lossy",
             LinkQuality { slow_factor: 2.., .. } => "slow",
             LinkQuality { duplicate_per_mille: 1.., .. } => "duplicates",

@@ -39,7 +39,7 @@ fn raft_has_a_ring_with_terms_timers_and_logs() {
     );
     assert_eq!(scene.cards[0].epoch.as_deref(), Some("term 1"));
     assert_eq!((scene.timers.len(), scene.logs.map(|logs| logs.rows.len())), (4, Some(5)));
-    assert!(scene.coordinators.is_empty());
+    assert_eq!(scene.coordinators, []);
 }
 
 #[test]
@@ -48,9 +48,9 @@ fn quorums_and_shards_have_no_roles_epochs_or_coordinator() {
     let shards = full(&at("erasure-any-two", 0));
     for scene in [&quorums, &shards] {
         assert!(scene.cards.iter().all(|card| card.role.is_empty() && card.epoch.is_none()));
-        assert!(scene.coordinators.is_empty());
+        assert_eq!(scene.coordinators, []);
     }
-    assert!(!quorums.sets.expect("brackets").overlap().is_empty());
+    assert_ne!(quorums.sets.expect("brackets").overlap(), []);
     let names: Vec<&str> = shards.cards.iter().map(|card| card.chips[0].name.as_str()).collect();
     assert_eq!(names, ["data 1", "data 2", "data 3", "data 4", "parity 1", "parity 2"]);
     assert!(

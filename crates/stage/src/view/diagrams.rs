@@ -81,9 +81,9 @@ fn draw(scene: &Scene, layout: &Rc<Layout>, reserved: &mut Vec<Rect>, walls: &[V
     html! {
         <>
             <Walls partitions={scene.partitions.clone()} layout={Rc::clone(layout)} />
-            { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout, &scene.names)).unwrap_or_default() }
-            { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
-            { file.map(|((file, node), text)| rebuilt::draw(file, node.rect, text, &scene.names)).unwrap_or_default() }
+            { scene.sets.as_ref().map_or_default(|sets| brackets::draw(sets, layout, &scene.names)) }
+            { scene.logs.as_ref().zip(layout.logs).map_or_default(|(logs, area)| ring::logs(logs, area)) }
+            { file.map_or_default(|((file, node), text)| rebuilt::draw(file, node.rect, text, &scene.names)) }
             if is_ring_of_sites(scene) { { directions(scene, layout) } }
             <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area, &scene.names)) }</div>
             <div>{ for annotations.iter().map(annotation) }</div>

@@ -83,7 +83,7 @@ impl Surface for Labelled<'_> {
             return if message.kind == MessageKind::Ack { "ack" } else { "" }.into();
         }
         let row = self.view.ledger.rows.iter().find(|row| Some(row.file) == message.file);
-        let name = row.map(|row| short_name(&row.name)).unwrap_or_default();
+        let name = row.map_or_default(|row| short_name(&row.name));
         let version = message.label.as_str();
         let protocol = self.scene.protocol;
         let is_short = matches!(self.scene.topology, Topology::Column | Topology::Row)

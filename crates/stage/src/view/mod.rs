@@ -115,7 +115,7 @@ impl Stage {
         });
         let drawing = self.layout().map(|layout| {
             let waiting = layout.waiting(scene);
-            let walls = controls.diagrams.map(|diagrams| (diagrams.walls)(layout, scene)).unwrap_or_default();
+            let walls = controls.diagrams.map_or_default(|diagrams| (diagrams.walls)(layout, scene));
             let mut reserved: Vec<Rect> = waiting.iter().map(|place| place.rect).collect();
             let queues = layout.queues(scene, &reserved);
             reserved.extend(queues.iter().map(|place| place.rect));

@@ -177,7 +177,7 @@ fn read_server<'a>(
 
 /// The word after `sentinel`.
 fn option(line: &Directive) -> String {
-    line.arguments.first().map(|word| word.to_ascii_lowercase()).unwrap_or_default()
+    line.arguments.first().map_or_default(|word| word.to_ascii_lowercase())
 }
 
 /// Reads the `sentinel monitor` lines, and returns the masters' names.

@@ -51,7 +51,7 @@ impl Value {
 }
 
 fn one_of(setting: &Setting) -> String {
-    setting.choices.split_last().map(|(last, others)| format!("{} or {last}", others.join(", "))).unwrap_or_default()
+    setting.choices.split_last().map_or_default(|(last, others)| format!("{} or {last}", others.join(", ")))
 }
 
 pub(crate) fn flag(source: Source, text: &str) -> Option<bool> {

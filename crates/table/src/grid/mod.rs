@@ -114,7 +114,7 @@ impl Grid {
         };
         let rows =
             entries(view).iter().filter_map(|row| FileRow::of(row, &columns, session, view)).map(with_backup).collect();
-        let skipped_by_backup = backup.as_ref().map(|backup| backup.missing.clone()).unwrap_or_default();
+        let skipped_by_backup = backup.as_ref().map_or_default(|backup| backup.missing.clone());
         let backup_delay = backup.as_ref().and_then(|backup| backup.settings.delay);
         let backup_place = backup.as_ref().map(|backup| backup.settings.place);
         let backup_time = backup.and_then(|backup| backup.point);

@@ -158,7 +158,7 @@ impl FileRow {
             places: placed.iter().filter(|server| state_of(server) != Some(ServerState::Killed)).count(),
             placed,
             holders: fresh.filter(is_running).collect(),
-            in_sync: group.map(|group| group.in_sync.clone()).unwrap_or_default(),
+            in_sync: group.map_or_default(|group| group.in_sync.clone()),
             primary: description.leader.filter(is_running),
             is_failing_over: entry.verdict == Verdict::Unavailable
                 && description.protocol.has_leader()

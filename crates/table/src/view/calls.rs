@@ -168,5 +168,5 @@ fn outage(bars: &[Bar]) -> String {
     let first = bars.iter().position(|bar| bar.is_in_outage);
     let last = bars.iter().rposition(|bar| bar.is_in_outage);
     let bracket = |(first, last)| format!("M{} 106v12H{}v-12", left(bars, first), left(bars, last + 1));
-    first.zip(last).map(bracket).unwrap_or_default()
+    first.zip(last).map_or_default(bracket)
 }

@@ -126,7 +126,7 @@ pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
         return read_only(class, id, html! { <>{ content }<>{ for cell.notes.iter().map(note) }</></> });
     };
     let disabled = asked.is_none().then_some("true");
-    let press = asked.map(|one| request.reform(move |()| one.clone())).unwrap_or_default();
+    let press = asked.map_or_default(|one| request.reform(move |()| one.clone()));
     let draggable = (row.wanted.is_some() && matches!(state, CellState::Copy { .. })).then_some("true");
     html! {
         <div key={server.0} class="table-place" role="gridcell">

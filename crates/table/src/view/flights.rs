@@ -33,7 +33,7 @@ pub fn draw(table: &Table) -> Html {
             transfer.is_doomed.then_some("is-doomed"),
             is_leftward.then_some("is-leftward")
         );
-        let recent = transfer.file.map(|file| table.grid.recent(file)).unwrap_or_default();
+        let recent = transfer.file.map_or_default(|file| table.grid.recent(file));
         let arrow = if transfer.is_doomed {
             Icon::X
         } else if is_leftward {

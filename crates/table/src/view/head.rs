@@ -79,7 +79,7 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
         column.is_narrow.then_some("is-narrow")
     );
     // A screen reader repeats the header for each cell, so it leaves out the buttons.
-    let zone = column.zone.map(|zone| format!(", {zone}")).unwrap_or_default();
+    let zone = column.zone.map_or_default(|zone| format!(", {zone}"));
     let label = format!("{name} {shown_role}{zone}");
     html! {
         <div key={server.0} class={classes!("table-place", "is-server", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" aria-label={label} tabindex={button.is_none().then_some("-1")}>

@@ -84,7 +84,7 @@ fn why_explains_each_trouble_and_its_remedy_works() {
         let mut search = Remedies::new(&session, "web").unwrap();
         while search.step().is_some() {}
         let found = search.finish();
-        let settings = found.remedy.map(|remedy| remedy.settings).unwrap_or_default();
+        let settings = found.remedy.map_or_default(|remedy| remedy.settings);
         assert_eq!(
             settings.iter().map(ToString::to_string).collect::<Vec<_>>(),
             [setting],

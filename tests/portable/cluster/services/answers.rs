@@ -56,7 +56,7 @@ fn an_old_text_is_an_error_once_the_new_one_is_lost() -> Outcome {
 fn an_answer_has_the_concurrent_values() -> Outcome {
     let mut cluster = with_file(&design("multi-primary"))?;
     cluster.add_service("web", &reader(2))?;
-    assert!(cluster.call("web")?.siblings.is_empty());
+    assert_eq!(cluster.call("web")?.siblings, Vec::<Vec<u8>>::new());
     cluster.cut("S1", "S2")?;
     cluster.cut("S1", "S3")?;
     cluster.apply("write = { file = 'a', text = 'A', via = 'S1' }")?;

@@ -74,7 +74,7 @@ fn an_apportioned_read_asks_the_tail_while_an_update_is_in_flight() {
     lab.run(100);
     let read = |from| Command::Read { file: "a".to_owned(), from };
     lab.give(read(ReadFrom::Server(S2)));
-    assert!(messages_during(&mut lab, 50).is_empty());
+    assert_eq!(messages_during(&mut lab, 50), Vec::<String>::new());
     lab.write("a", "text", Placement::EveryServer);
     lab.run(4);
     lab.give(read(ReadFrom::Server(S2)));

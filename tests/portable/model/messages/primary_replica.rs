@@ -138,7 +138,7 @@ fn acks_are_recounted_when_the_ack_level_changes() {
     let change = PolicyChange::PrimaryReplica(SettingChange::AckWhen(AckWhen::OnDisk));
     lab.give(Command::SetPolicy { changes: vec![change] });
     assert_eq!(messages_during(&mut lab, 20), ["S1 answers the client of v1 with 2 acks",]);
-    assert!(messages_during(&mut lab, 100).is_empty());
+    assert_eq!(messages_during(&mut lab, 100), Vec::<String>::new());
     let mut lab = deterministic_lab(|settings| {
         settings.policy.primary_replica.apply_time = Span::from_millis(50);
         settings.policy.primary_replica.ack_when = AckWhen::OnDisk;

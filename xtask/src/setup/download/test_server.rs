@@ -131,7 +131,7 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> io::Result<()> {
     let Some(path) = head.first().and_then(|line| line.strip_prefix("GET /")?.split(' ').next()) else { return Ok(()) };
     let offset = head.iter().find_map(|line| line.strip_prefix("Range: bytes=")?.strip_suffix('-')?.parse().ok());
     let Response { status, content_range, body, fault } = state.lock().unwrap().answer(path, offset);
-    let range = content_range.map(|range| format!("Content-Range: bytes {range}\r\n")).unwrap_or_default();
+    let range = content_range.map_or_default(|range| format!("Content-Range: bytes {range}\r\n"));
     write!(stream, "HTTP/1.1 {status}\r\n{range}Content-Length: {}\r\nConnection: close\r\n\r\n", body.len())?;
     match fault {
         Some(Fault::CloseAfter(length)) => stream.write_all(&body[..length]),

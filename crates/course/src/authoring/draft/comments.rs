@@ -26,7 +26,7 @@ impl Comments {
                 .next()
                 .is_some_and(|line| !line.trim_start_matches('\u{feff}').trim().is_empty());
             let field = if is_trailing { starts.range(..start).next_back() } else { starts.range(start..).next() };
-            let lines = comments.0.entry(field.map(|(_, path)| path.clone()).unwrap_or_default()).or_default();
+            let lines = comments.0.entry(field.map_or_default(|(_, path)| path.clone())).or_default();
             lines.push_str(source[start..token.span().end()].trim_end());
             lines.push('\n');
         }

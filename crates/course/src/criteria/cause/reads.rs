@@ -105,9 +105,7 @@ fn last(session: &Session, name: Option<&str>) -> Result<Read, Option<String>> {
     let read = Read::all(session, name).pop().filter(|read| failed.is_none_or(|(_, at)| at < read.end.at));
     read.ok_or_else(|| match failed {
         Some((operation, at)) => why(session, operation, at),
-        None => {
-            Some(format!("No client completed a read{}.", name.map(|name| format!(" of {name}")).unwrap_or_default()))
-        }
+        None => Some(format!("No client completed a read{}.", name.map_or_default(|name| format!(" of {name}")))),
     })
 }
 
@@ -161,7 +159,7 @@ pub(super) fn of_order(session: &Session, file: Option<&str>) -> Option<String> 
         return None;
     }
     let Some(write) = Write::last(session, file) else {
-        let to_file = file.map(|file| format!(" to {file}")).unwrap_or_default();
+        let to_file = file.map_or_default(|file| format!(" to {file}"));
         return Some(format!("No server received a write{to_file}, so every read returned the same version."));
     };
     let Write { name, origin, .. } = &write;

@@ -84,7 +84,7 @@ impl WriteHistory {
 
     /// The lost writes that this state of a file has logged again.
     pub(crate) fn logged_again(&self, file: FileId, state: Revision) -> Vec<Revision> {
-        self.files.get(&file).map(|history| history.logged_again(state)).unwrap_or_default()
+        self.files.get(&file).map_or_default(|history| history.logged_again(state))
     }
 
     /// The earlier acknowledged writes that another attempt of the last one may lack.

@@ -165,7 +165,7 @@ impl GroupChecks {
         self.is_forced = false;
         self.durability.void_all(event);
         self.primaries.retain(|(of, _), _| *of == cluster);
-        self.latest_epoch = self.primaries.keys().next_back().map(|(_, epoch)| *epoch).unwrap_or_default();
+        self.latest_epoch = self.primaries.keys().next_back().map_or_default(|(_, epoch)| *epoch);
     }
 
     /// A server has lost writes that counted as on disk. No protocol notices that, so its guarantees end.

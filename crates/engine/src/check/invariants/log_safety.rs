@@ -185,7 +185,7 @@ mod tests {
         }
 
         fn last(&self) -> Position {
-            self.entry(self.0.len() as u64).map(|entry| entry.position).unwrap_or_default()
+            self.entry(self.0.len() as u64).map_or_default(|entry| entry.position)
         }
 
         fn entry(&self, index: u64) -> Option<LogEntry> {

@@ -45,11 +45,11 @@ impl<'a> Cluster<'a> {
     }
 
     pub fn successor(self, group: GroupId) -> Successor {
-        self.failover_rules(group).map(|rules| rules.successor).unwrap_or_default()
+        self.failover_rules(group).map_or_default(|rules| rules.successor)
     }
 
     pub fn after_restart(self, group: GroupId) -> AfterRestart {
-        self.failover_rules(group).map(|rules| rules.after_restart).unwrap_or_default()
+        self.failover_rules(group).map_or_default(|rules| rules.after_restart)
     }
 
     /// Whether a restarted primary resumes although failover is automatic.

@@ -619,7 +619,7 @@ impl Coordinator {
         let membership = self.membership(group);
         let primary = if self.is_electing(group) { None } else { membership.and_then(|membership| membership.primary) };
         let mut members: Vec<ServerId> =
-            membership.map(|membership| membership.in_sync.iter().copied().collect()).unwrap_or_default();
+            membership.map_or_default(|membership| membership.in_sync.iter().copied().collect());
         let is_health_checked = self.configuration.health_checked.contains(&group);
         if is_health_checked && self.controller.is_none() {
             let message = ClientMessage::UncheckedInstances { group, primary, members };

@@ -286,7 +286,7 @@ impl Instance {
     /// Protocol-specific label and value pairs for the inspector, while it runs.
     #[must_use]
     pub fn lines(&self) -> Vec<(&'static str, String)> {
-        with_member!(self, member => member.state().map(Observed::lines).unwrap_or_default())
+        with_member!(self, member => member.state().map_or_default(Observed::lines))
     }
 
     /// Its latest read lease by its own clock, while it runs.
@@ -325,7 +325,7 @@ impl Instance {
 
     /// The copies or shards of a file that it may still write to some disk, while it runs.
     pub(crate) fn pending(&self, file: FileId) -> Vec<(u8, Copy)> {
-        with_member!(self, member => member.state().map(|state| state.pending(file)).unwrap_or_default())
+        with_member!(self, member => member.state().map_or_default(|state| state.pending(file)))
     }
 
     /// The copy that it would rebuild from the log on its disk.

@@ -48,6 +48,7 @@ macro_rules! words {
         $(
             $(#[$on])*
             #[allow(irrefutable_let_patterns, reason = "as long as only one protocol has messages or timers")]
+            #[allow(unreachable_code, reason = "a protocol without messages or timers has no values of those types")]
             impl Registered for $name {
                 fn message(own: Self::Message) -> PeerMessage {
                     PeerMessage::$name(own)

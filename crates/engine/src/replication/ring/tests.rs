@@ -89,8 +89,8 @@ fn a_zone_with_too_few_servers_does_not_stop_the_others() {
         assert_eq!(ring.members(shard, 4).len(), 4);
         assert_eq!(ring.members(shard, 9).len(), 5);
     }
-    assert!(ring.members(0, 0).is_empty());
-    assert!(Ring::new(RingSettings::default(), []).members(0, 3).is_empty());
+    assert_eq!(ring.members(0, 0), []);
+    assert_eq!(Ring::new(RingSettings::default(), []).members(0, 3), []);
 }
 
 #[test]

@@ -152,7 +152,7 @@ impl Recovery {
     /// The result, in a few sentences.
     #[must_use]
     pub fn sentence(&self) -> String {
-        let of = self.file.as_ref().map(|file| format!(" of {file}")).unwrap_or_default();
+        let of = self.file.as_ref().map_or_default(|file| format!(" of {file}"));
         let restore = format!("The restore{of} from {}, using its data from {},", self.backup, Time::ZERO + self.point);
         let took = match (self.time_to_recover(), self.failure) {
             (Some(took), _) => shown(took),

@@ -32,7 +32,7 @@ impl Backups {
     pub(super) fn discarded_by(&self, file: FileId, copies: &[Copy]) -> Vec<LostWrite> {
         let writes = self.unacknowledged_restores.get(&file);
         let write = copies.iter().find_map(|copy| writes?.get(&copy.write.operation));
-        let mut discarded = write.map(|write| write.discarded(&self.journal)).unwrap_or_default();
+        let mut discarded = write.map_or_default(|write| write.discarded(&self.journal));
         discarded.retain(|lost| copies.iter().all(|copy| copy.write.operation != lost.operation));
         discarded
     }

@@ -50,7 +50,7 @@ impl ClusterState {
     /// The highest epoch that a server has seen, whether it is up or down.
     pub fn epoch_of(&self, server: ServerId, group: GroupId) -> Epoch {
         let epoch = |instance: &Instance| instance.rank().map_or_else(|| instance.epoch_on_disk(), |rank| rank.epoch);
-        self.servers.instance(server, group).map(epoch).unwrap_or_default()
+        self.servers.instance(server, group).map_or_default(epoch)
     }
 
     /// The voters that would still accept this server as the leader of its term, and how many it needs.

@@ -163,7 +163,7 @@ impl World {
     /// The protocol's details about a server in one group. Empty if it is not a member.
     #[must_use]
     pub fn server_lines_of(&self, server: ServerId, group: GroupId) -> Vec<(&'static str, String)> {
-        self.cluster.servers.instance(server, group).map(Instance::lines).unwrap_or_default()
+        self.cluster.servers.instance(server, group).map_or_default(Instance::lines)
     }
 
     /// Whether it has services and has never had a file.

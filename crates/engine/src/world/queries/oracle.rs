@@ -162,7 +162,7 @@ impl Oracle for World {
     }
 
     fn options(&self, operation: OperationId) -> OperationOptions {
-        self.requests.operations().get(operation).map(|found| found.options).unwrap_or_default()
+        self.requests.operations().get(operation).map_or_default(|found| found.options)
     }
 
     fn last_on_disk(&self, server: ServerId, group: GroupId) -> u64 {

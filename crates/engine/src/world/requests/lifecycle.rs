@@ -94,7 +94,7 @@ impl Requests {
     pub fn with_context(&self, message: ClientMessage) -> ClientMessage {
         let ClientMessage::Request { operation, sending, request } = message else { return message };
         let found = self.operations.get(operation);
-        let options = found.map(|found| found.options).unwrap_or_default();
+        let options = found.map_or_default(|found| found.options);
         match found.and_then(|found| found.context.clone()) {
             context if !options.is_empty() => {
                 ClientMessage::RequestWith { operation, sending, request, context, options }

@@ -106,7 +106,7 @@ impl Viewer<'_> {
             log: entries.map(|entry| self.log_entry_view(entry)).collect(),
             commit_index: state.as_ref().map_or(snapshot_index, |state| state.commit_index),
             snapshot_index,
-            votes: state.map(|state| state.votes).unwrap_or_default(),
+            votes: state.map_or_default(|state| state.votes),
         }
     }
 

@@ -93,7 +93,7 @@ impl Viewer<'_> {
                 shard: if has_shards { place.and_then(|place| u8::try_from(place).ok()) } else { None },
                 health,
                 copies: held(server)[shown..].to_vec(),
-                hints: instance.map(|instance| instance.hints(file).to_vec()).unwrap_or_default(),
+                hints: instance.map_or_default(|instance| instance.hints(file).to_vec()),
             }
         };
         let holders: Vec<HolderView> = self.ledger.assessor.holdings(file, group).into_iter().map(holder).collect();

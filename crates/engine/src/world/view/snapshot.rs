@@ -88,7 +88,7 @@ impl Viewer<'_> {
 
     pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
         let shown = self.cluster.servers.get(server).and_then(|server| self.shown_instance(server));
-        shown.map(Instance::lines).unwrap_or_default()
+        shown.map_or_default(Instance::lines)
     }
 
     /// The role that a server believes it has in a group. `None` while it is down.
@@ -177,7 +177,7 @@ impl Viewer<'_> {
         CoordinatorView {
             epoch: main.map_or(Epoch(0), |main| main.epoch),
             primary: main.and_then(|main| main.primary),
-            in_sync: main.map(|main| main.in_sync.clone()).unwrap_or_default(),
+            in_sync: main.map_or_default(|main| main.in_sync.clone()),
             suspects: cluster.coordinators.best_informed().into_iter().flat_map(Coordinator::suspects).collect(),
             electing: main.is_some_and(|main| main.electing),
             waits_for_operator: main.is_some_and(|main| main.waits_for_operator),

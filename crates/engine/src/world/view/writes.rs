@@ -43,6 +43,6 @@ impl Viewer<'_> {
     pub fn version_vectors(&self, server: ServerId, file: FileId) -> Vec<VersionedCopy> {
         let instance =
             self.cluster.catalogue.group(file).and_then(|group| self.cluster.servers.instance(server, group));
-        instance.map(|instance| instance.version_vectors(file)).unwrap_or_default()
+        instance.map_or_default(|instance| instance.version_vectors(file))
     }
 }

@@ -24,7 +24,7 @@ impl Summary for Message {
                     disk => format!("{} with disk {disk}", link.server),
                 };
                 let order: Vec<String> = route.links.iter().map(name).collect();
-                let learner = route.learner.map(|learner| format!(" + {learner}")).unwrap_or_default();
+                let learner = route.learner.map_or_default(|learner| format!(" + {learner}"));
                 format!("asked at {} on {}{learner}", previous.index, order.join(" "))
             }
             Message::Pass { updates, .. } => {

@@ -35,7 +35,7 @@ fn a_learner_that_never_replied_has_not_caught_up_with_an_empty_log() {
     let mut leader = new_leader(3, Settings { no_op_on_election: false, ..plain() });
     leader.state.on_members(&[S1, S2, S3, S4]);
     leader.ticks();
-    assert!(leader.terms().is_empty());
+    assert_eq!(leader.terms(), Vec::<u64>::new());
 }
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -158,7 +158,7 @@ fn after_settling_the_caption_says_what_became_of_the_action() {
 fn the_website_is_solved_with_the_panels_controls() {
     let exercise = challenge("keep-the-website-up");
     let mut design = super::design::Design::new(&exercise, &exercise.scenario);
-    assert!(design.only_in_lab(&exercise).is_empty());
+    assert_eq!(design.only_in_lab(&exercise), Vec::<String>::new());
     let changes = [
         ("services[1].instances", "3"),
         ("cluster.servers", "3"),

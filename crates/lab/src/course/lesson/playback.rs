@@ -67,7 +67,7 @@ impl Playback {
         let mut session = Session::new(&exercise.scenario, exercise.seed);
         session.advance(session.start() + plan.starts_at);
         let mut end = session.clone();
-        end.advance(end.start() + plan.pauses.last().map(|pause| pause.at).unwrap_or_default());
+        end.advance(end.start() + plan.pauses.last().map_or_default(|pause| pause.at));
         let run = run_of(&plan, session).with_plan(None, &end);
         Self {
             plan,
@@ -83,7 +83,7 @@ impl Playback {
 
     /// The time of the last pause.
     pub(super) fn end(&self) -> Span {
-        self.plan.pauses.last().map(|pause| pause.at).unwrap_or_default()
+        self.plan.pauses.last().map_or_default(|pause| pause.at)
     }
 
     /// The pause at which the run waits.

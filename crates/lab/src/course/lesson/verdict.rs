@@ -58,7 +58,7 @@ fn goal(goal: &GoalResult) -> Html {
         <li data-state={state}>
             <b role="img" aria-label={state}>{ mark }</b>
             <span>{ plain(&goal.title) }</span>
-            <span>{ goal.latency.map(|latency| rounded_latency(latency, &goal.title)).unwrap_or_default() }</span>
+            <span>{ goal.latency.map_or_default(|latency| rounded_latency(latency, &goal.title)) }</span>
         </li>
     }
 }

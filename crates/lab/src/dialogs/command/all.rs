@@ -56,7 +56,7 @@ fn for_each_target(line: &str, view: &View, parse: impl Fn(&str) -> Option<Comma
     let words: Vec<&str> = line.split(|letter: char| letter.is_whitespace() || matches!(letter, '=' | '"')).collect();
     let words: Vec<&str> = words.into_iter().filter(|word| !word.is_empty()).collect();
     let at = words.iter().position(|word| ALL.iter().any(|all| word.eq_ignore_ascii_case(all)))?;
-    let noun = words.get(at + 1).map(|word| word.to_lowercase()).unwrap_or_default();
+    let noun = words.get(at + 1).map_or_default(|word| word.to_lowercase());
     let (kinds, skipped) = match noun.trim_end_matches('s') {
         "server" | "disk" => (vec![servers(view)], 2),
         "zone" => (vec![zones(view)], 2),

@@ -56,7 +56,7 @@ impl DiagramPanel {
     /// The time ranges that the diagram shows to scale, for the timeline.
     pub(crate) fn time_ranges(&self) -> Vec<(Time, Time)> {
         let picture = if self.is_shown { self.state.picture.as_ref() } else { None };
-        picture.map(|picture| picture.frame.scale.open().collect()).unwrap_or_default()
+        picture.map_or_default(|picture| picture.frame.scale.open().collect())
     }
 
     /// `cluster_view` is the view that is shown unless the diagram is.

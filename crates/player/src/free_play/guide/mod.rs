@@ -225,7 +225,7 @@ impl Guide {
         match self.topic {
             Topic::FirstLoss => lose_a_file(now),
             Topic::Failover => now.continue_rescue().or_else(|| survive_a_kill(now)),
-            _ => Some(later.map(|later| (later.prompt)(self, now)).unwrap_or_default()),
+            _ => Some(later.map_or_default(|later| (later.prompt)(self, now))),
         }
     }
 }

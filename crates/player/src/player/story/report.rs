@@ -57,7 +57,7 @@ impl Story {
         context.effects.push(Effect::Draw);
         if !is_same_step && let Some(steps) = steps {
             let index = steps.index();
-            let text = steps.steps()[index].caption.as_ref().map(Caption::text).unwrap_or_default();
+            let text = steps.steps()[index].caption.as_ref().map_or_default(Caption::text);
             context.report(Report::Step { index, count: steps.steps().len(), text });
         }
         if !is_same_caption && let Some(caption) = caption.clone() {

@@ -51,6 +51,7 @@ pub(super) struct Disk {
     ids: Cell<usize>,
 }
 
+#[expect(clippy::unused_async_trait_impl, reason = "like the browser's, each call takes effect when it is awaited")]
 impl Database for Disk {
     fn new_id(&self) -> String {
         format!("{:06}", self.ids.replace(self.ids.get() + 1))

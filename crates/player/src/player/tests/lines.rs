@@ -93,7 +93,7 @@ fn a_file_that_the_backup_has_would_need_a_restore_unless_it_has_changed_since()
     visitor.wait();
     visitor.accept("Try every pair");
     assert_eq!(visitor.lines()[0], "Killing S2 and S3 would lose draft.txt.");
-    assert!(restorable(&visitor).is_empty());
+    assert_eq!(restorable(&visitor), Vec::<String>::new());
 }
 
 #[test]

@@ -63,10 +63,10 @@ fn redo_retraces_every_undo_also_after_reloads() {
 #[test]
 fn only_a_cluster_with_the_visitors_files_is_offered() {
     let mut visitor = Visitor::at(Topic::Challenge);
-    assert!(visitor.new_tab().offered().is_empty());
+    assert_eq!(visitor.new_tab().offered(), Vec::<String>::new());
     visitor.write("a");
     assert_eq!(visitor.new_tab().offered().len(), 1);
-    assert!(visitor.reloaded().offered().is_empty());
+    assert_eq!(visitor.reloaded().offered(), Vec::<String>::new());
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn undo_takes_the_step_back_also_after_a_reload() {
     let visitor = Visitor::at(Topic::Challenge);
     for mut visitor in [visitor.reloaded(), visitor] {
         assert_eq!(undo_all(&mut visitor), [5, 5, 5, 4, 3, 2, 2].map(Some));
-        assert!(visitor.session().backups().is_empty());
+        assert_eq!(visitor.session().backups(), []);
         visitor.accept("Copy it to S2");
     }
 }

@@ -171,7 +171,7 @@ fn a_rule_that_a_fix_has_set_can_be_dropped() {
     for _ in 0..2 {
         visitor.press(visitor.row("draft.txt").fewer().unwrap());
     }
-    assert!(visitor.grid().write_rules.as_ref().unwrap().changed.is_empty());
+    assert_eq!(visitor.grid().write_rules.as_ref().unwrap().changed, []);
 }
 
 #[test]
@@ -179,7 +179,7 @@ fn an_attack_stops_the_website_and_its_fix_names_its_cost() {
     let mut visitor = without_guide();
     visitor.send(SearchMessage::Begin);
     visitor.wait_until(|visitor| visitor.service().servers(InstanceState::Gone) == [S2]);
-    assert!(visitor.session().commands().is_empty());
+    assert_eq!(visitor.session().commands(), []);
     visitor.wait();
     assert_eq!(visitor.caption(), "The website would be down.");
     assert_eq!(visitor.advice().text, "A tested fix: run 2 instances. It costs 1 more instance.");
@@ -233,7 +233,7 @@ fn the_front_page_can_get_a_website_which_a_reload_and_start_over_keep_apart() {
     visitor.rest();
     assert_eq!(visitor.reloaded().service(), visitor.service());
     visitor.send(RunMessage::Replay);
-    assert!(visitor.grid().services.is_empty());
+    assert_eq!(visitor.grid().services, []);
 
     let mut visitor = Visitor::at_website();
     visitor.take("Kill S2");

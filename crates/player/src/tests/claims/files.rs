@@ -165,7 +165,7 @@ impl Judge<'_> {
     /// Whether `is_valid` accepts what any client's read returns, given the world after the read.
     fn is_readable(world: &World, file: FileId, limit_ms: u64, is_valid: impl Fn(&World, &[Copy]) -> bool) -> bool {
         let group = world.group_of(file).filter(|group| world.description(*group).waits_for_quorums());
-        let members = group.map(|group| world.fixed_members(group)).unwrap_or_default();
+        let members = group.map_or_default(|group| world.fixed_members(group));
         let vias: Vec<Option<ServerId>> = members.into_iter().map(Some).chain([None]).collect();
         world.clients().flat_map(|client| vias.iter().map(move |via| (client, *via))).any(|by| {
             let mut world = experiment(world);

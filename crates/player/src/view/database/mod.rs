@@ -329,7 +329,7 @@ impl Database {
             ),
             Sheet::Limits => (
                 "What the model leaves out",
-                self.search.as_ref().map(|search| answer::limits(search.answer())).unwrap_or_default(),
+                self.search.as_ref().map_or_default(|search| answer::limits(search.answer())),
             ),
         };
         html! { <Dialog key="dialog" {title} closed={ctx.link().callback(|()| Message::Open(None))}>{ content }</Dialog> }

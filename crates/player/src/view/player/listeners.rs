@@ -135,7 +135,7 @@ fn click(event: &MouseEvent) -> Click {
         id + &control.text_content().unwrap_or_default()
     };
     Click {
-        control: control.map(name).unwrap_or_default(),
+        control: control.map_or_default(name),
         count: event.detail(),
         is_tap: media("(pointer: coarse)").is_some_and(|query| query.matches()),
         at_ms: event.time_stamp(),

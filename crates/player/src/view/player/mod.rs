@@ -75,9 +75,7 @@ impl<M: Into<Message>> From<M> for Input {
 
 impl Input {
     fn files(list: Option<FileList>) -> Self {
-        Self::Files(
-            list.map(|list| (0..list.length()).filter_map(|index| list.get(index)).collect()).unwrap_or_default(),
-        )
+        Self::Files(list.map_or_default(|list| (0..list.length()).filter_map(|index| list.get(index)).collect()))
     }
 }
 
@@ -129,7 +127,7 @@ impl Component for PlayerView {
             listeners: listeners::of_window(ctx, nodes.root.clone()),
             nodes,
         };
-        let record = saved_run.as_ref().map(|saved| Record::clone(&saved.record())).unwrap_or_default();
+        let record = saved_run.as_ref().map_or_default(|saved| Record::clone(&saved.record()));
         if let Some(saved) = saved_run {
             view.listeners.extend(saved.listen(ctx.link().callback(Input::Message)));
         }

@@ -50,7 +50,7 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
         Command::Delete { file } => format!("delete = {}", toml_string(file)),
         Command::ByClient { client, via, request } => {
             let plain = request_text(request, command, text_limit_bytes)?;
-            let via = via.map(|server| format!(", via = \"{server}\"")).unwrap_or_default();
+            let via = via.map_or_default(|server| format!(", via = \"{server}\""));
             format!("{}, client = {}{via} }}", plain.strip_suffix(" }")?, node(NodeId::Client(*client)))
         }
         Command::WithOptions { client, via, request, options } => {
@@ -262,7 +262,7 @@ fn set_copies_text(file: &str, copies: CopyCount, server: Option<ServerId>) -> S
         CopyCount::EveryServer => toml_string("every server"),
         CopyCount::Exactly(count) => count.to_string(),
     };
-    let server = server.map(|server| format!(", server = \"{server}\"")).unwrap_or_default();
+    let server = server.map_or_default(|server| format!(", server = \"{server}\""));
     format!("set_copies = {{ file = {}, copies = {copies}{server} }}", toml_string(file))
 }
 

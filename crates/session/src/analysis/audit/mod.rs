@@ -391,7 +391,7 @@ impl Audit {
         AuditFindings {
             at: self.world.now(),
             findings: findings.collect(),
-            already: self.already.as_ref().map(|harms| self.harms_done(harms)).unwrap_or_default(),
+            already: self.already.as_ref().map_or_default(|harms| self.harms_done(harms)),
             survived,
             unsettled,
             singles_tried,
@@ -469,7 +469,7 @@ impl Audit {
 
     fn weaker_cases(&self, (first, second): Case) -> Vec<Case> {
         let firsts = self.with_covering_faults(first);
-        let seconds = second.map(|second| self.with_covering_faults(second)).unwrap_or_default();
+        let seconds = second.map_or_default(|second| self.with_covering_faults(second));
         let singles = firsts.iter().chain(&seconds).map(|index| (*index, None));
         let pair = |one: usize, other: usize| (one.min(other), Some(one.max(other)));
         let pairs = firsts.iter().flat_map(|one| seconds.iter().map(move |other| pair(*one, *other)));

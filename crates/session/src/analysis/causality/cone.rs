@@ -34,7 +34,6 @@ impl Cone {
     }
 
     /// Its events, in chronological order.
-    #[must_use]
     pub fn events(&self) -> impl DoubleEndedIterator<Item = EventId> + '_ {
         self.events.iter().copied()
     }

@@ -223,7 +223,7 @@ fn finishing_early_reports_the_outcome_so_far() {
     comparison.finish();
     assert!(comparison.is_complete());
     assert_eq!(comparison.length(), Span::from_millis(100));
-    assert!(!comparison.outcome_at_end().is_empty());
+    assert_ne!(comparison.outcome_at_end(), []);
     assert!(comparison.step().is_none());
 }
 

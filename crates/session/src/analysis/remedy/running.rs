@@ -47,7 +47,7 @@ impl RunningCluster {
     pub fn candidates(&self) -> Vec<Vec<RemedyChange>> {
         match self.goal {
             Goal::Writes(_) => self.candidates_for_writes(),
-            Goal::Calls(_) => self.service().map(|service| self.candidates_for_service(&service)).unwrap_or_default(),
+            Goal::Calls(_) => self.service().map_or_default(|service| self.candidates_for_service(&service)),
         }
     }
 

@@ -191,5 +191,5 @@ fn headline(origin: &Origin, goal: SearchGoal, outcome: &str, faults: usize) -> 
 /// An `[[expect]]` table that holds as long as the run shows the failure.
 fn expectation(goal: SearchGoal, file: &str) -> String {
     let keys = goal.sought().expectation.map(|keys| keys.replace("{file}", &toml_string(file)));
-    keys.map(|keys| format!("\n[[expect]]\n{keys}\n")).unwrap_or_default()
+    keys.map_or_default(|keys| format!("\n[[expect]]\n{keys}\n"))
 }

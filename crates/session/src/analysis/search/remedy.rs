@@ -301,7 +301,7 @@ impl RemedySearch {
                 remedy.advice,
                 counted(remedy.coverage.schedules, "schedule"),
                 remedy.coverage.depth(),
-                remedy.coverage.bound_sentence().map(|bound| format!(" {bound}")).unwrap_or_default()
+                remedy.coverage.bound_sentence().map_or_default(|bound| format!(" {bound}"))
             ),
             (None, None, 0) => "There is no change of the settings to try.".to_owned(),
             (None, None, tested) => {

@@ -242,7 +242,7 @@ pub enum SearchError {
     #[error("a search can try 1 to {limit} schedules, not {0}", limit = SearchSettings::SCHEDULES_LIMIT)]
     Schedules(u64),
     /// The settings name a file that the run doesn't have. The second field is one that it has.
-    #[error("there is no file or service named {}; leave the name out{}", quoted(.0), .1.as_ref().map(|known| format!(", or use one such as {}", quoted(known))).unwrap_or_default())]
+    #[error("there is no file or service named {}; leave the name out{}", quoted(.0), .1.as_ref().map_or_default(|known| format!(", or use one such as {}", quoted(known))))]
     NoSuchFile(String, Option<String>),
     /// None of the chosen kinds of fault is possible.
     #[error(

@@ -136,7 +136,7 @@ fn served(session: &Session, service: &ServiceDescription) -> String {
         1 => "one call still fails".to_owned(),
         count => format!("{count} calls still fail"),
     };
-    let state = session.world.service_row(&service.name).map(|row| row.reason).unwrap_or_default();
+    let state = session.world.service_row(&service.name).map_or_default(|row| row.reason);
     format!("With this change, {failed}. {state}")
 }
 

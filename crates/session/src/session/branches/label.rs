@@ -20,7 +20,7 @@ pub fn label(command: &Command) -> String {
                 FileRequest::Edit { file, .. } => format!("edit {file}"),
                 _ => label(&command.plain()),
             };
-            format!("{what}{} as {client}", via.map(|server| format!(" via {server}")).unwrap_or_default())
+            format!("{what}{} as {client}", via.map_or_default(|server| format!(" via {server}")))
         }
         Command::WithOptions { client, via, request, options } => {
             let plain = label(&Command::ByClient { client: *client, via: *via, request: request.clone() });
@@ -74,7 +74,7 @@ pub fn label(command: &Command) -> String {
         }
         Command::SetWorkload { client, .. } => format!("change the workload of {client}"),
         Command::Restore { backup, to } => {
-            let to = to.map(|to| format!(" to {}", Time::ZERO + to)).unwrap_or_default();
+            let to = to.map_or_default(|to| format!(" to {}", Time::ZERO + to));
             format!("restore from {}{to}", backup.as_deref().unwrap_or("a backup"))
         }
         Command::RestoreFile { file, .. } => format!("restore {file}"),

@@ -63,7 +63,7 @@ fn apply_aside_leaves_the_original_run_unchanged() {
     advance_by(&mut branches, 300);
     branches.switch(BranchId(0)).expect("the branch exists");
     assert_eq!((branches.session().trace_hash(), branches.session().now()), (hash, now));
-    assert!(branches.session().commands().is_empty());
+    assert_eq!(branches.session().commands(), []);
 }
 
 #[test]

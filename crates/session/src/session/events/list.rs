@@ -123,7 +123,6 @@ impl<'a> EventList<'a> {
     }
 
     /// Iterates over the events about a subject. Blocks that can't contain any are skipped.
-    #[must_use]
     pub fn about(&self, subject: Subject) -> impl DoubleEndedIterator<Item = Event> + use<'a> {
         let list = *self;
         let summaries = &self.events.summaries;

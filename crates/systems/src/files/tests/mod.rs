@@ -111,7 +111,7 @@ fn pasted_text_is_recognized_with_either_line_end() {
     for (system, text) in SAMPLES {
         let reading = read(&[("", text)]);
         assert_eq!(reading.configuration.system(), system);
-        assert!(!reading.configuration.changed().is_empty());
+        assert_ne!(reading.configuration.changed(), Vec::<(&str, &str)>::new());
         assert_eq!(read(&[("", &text.replace('\n', "\r\n"))]), reading);
     }
     assert_error(&[("", "port 5432")], "not clear which system");

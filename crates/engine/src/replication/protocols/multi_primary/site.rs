@@ -46,7 +46,7 @@ impl MultiPrimary {
         let heads = state.map_or(&[][..], |state| &state.heads);
 
         let (delta, content) = if let Some(data_type) = self.settings.resolution.data_type() {
-            let mut crdt = state.map(|state| state.crdt.clone()).unwrap_or_default();
+            let mut crdt = state.map_or_default(|state| state.crdt.clone());
             let delta = crdt.prepare(data_type, &change, past.total(), dot);
             crdt.apply(&delta);
             (Some(delta), (change != Change::Delete).then(|| crdt.value()))

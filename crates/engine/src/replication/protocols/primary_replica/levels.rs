@@ -32,7 +32,7 @@ impl Leadership {
             return OperationOptions::default();
         }
         let place = self.in_flight.binary_search_by_key(&index, |one| one.update.position.index);
-        place.map(|place| self.in_flight[place].options).unwrap_or_default()
+        place.map_or_default(|place| self.in_flight[place].options)
     }
 
     /// Adds the stages that replicas must report to a message with updates.

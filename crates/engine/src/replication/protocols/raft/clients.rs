@@ -155,7 +155,7 @@ impl Raft {
     }
 
     fn confirmed_round(&self) -> Round {
-        let own = self.leadership().map(|leadership| leadership.round).unwrap_or_default();
+        let own = self.leadership().map_or_default(|leadership| leadership.round);
         self.majority_value(self.log.voters(), own, |peer| peer.round)
     }
 

@@ -122,7 +122,7 @@ impl Raft {
     ) -> T {
         let value = |voter: &Voter| {
             let peer = || self.leadership().and_then(|leadership| leadership.peer(*voter));
-            if *voter == self.me() { own } else { peer().map(&of_peer).unwrap_or_default() }
+            if *voter == self.me() { own } else { peer().map_or_default(&of_peer) }
         };
         let values: Vec<T> = voters.iter().map(value).collect();
         let mut best = T::default();

@@ -103,7 +103,7 @@ impl Script {
         let kind = if write.is_some() { "write" } else { "read" };
         let name = self.name(*file);
         let id = literal(&format!("{client}#{}", operation.0));
-        let value = value.map(|value| format!(",\"value\":{value}")).unwrap_or_default();
+        let value = value.map_or_default(|value| format!(",\"value\":{value}"));
         let arguments = format!("{{\"id\":{id},\"type\":\"{kind}\",\"key\":{}{value}}}", literal(&name));
         let about = format!("the {kind} of {name} from {client}");
         self.known.learn(&id.into(), request);

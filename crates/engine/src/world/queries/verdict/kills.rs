@@ -79,7 +79,7 @@ impl World {
         let group = service.reads.and_then(|file| cluster.catalogue.group(file));
         let leader = group.and_then(|group| cluster.group_status(group)?.leader);
         let reader = group.and_then(|group| cluster.reader(group));
-        let in_sync = group.map(|group| cluster.answering(group, true)).unwrap_or_default();
+        let in_sync = group.map_or_default(|group| cluster.answering(group, true));
         let mut roles: Vec<(Role, Vec<ServerId>)> = Vec::new();
         for &server in servers {
             let reaches = |other: NodeId| other == server.into() || cluster.can_communicate(server.into(), other);

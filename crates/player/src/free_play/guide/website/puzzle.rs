@@ -128,7 +128,7 @@ fn hint(asked: u8, service: &Service, verdict: &Verdict, now: &Situation<'_>) ->
     match now.remove_mark(service, verdict) {
         None => Advice::hint("No mark is left, so test your design."),
         Some(cure) if !verdict.serves_all() => {
-            let label = cure.offer.as_ref().map(|offer| format!("{}.", offer.label)).unwrap_or_default();
+            let label = cure.offer.as_ref().map_or_default(|offer| format!("{}.", offer.label));
             if cure.text.is_empty() { cure.after(&label) } else { cure }
         }
         Some(_) if asked == 1 => Advice::hint("Each yellow mark says what the kill of its server would do."),

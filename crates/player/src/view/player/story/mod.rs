@@ -170,7 +170,7 @@ fn narration(screen: &Screen<'_>, story: &Story, suggestion: Option<&Suggestion>
     let next = suggestion.map(|suggestion| &suggestion.step);
     let text = match &options.captions {
         Captions::Fixed(text) => Html::from(text.clone()),
-        Captions::Narrated | Captions::Hidden => story.caption().map(caption::parts).unwrap_or_default(),
+        Captions::Narrated | Captions::Hidden => story.caption().map_or_default(caption::parts),
     };
     // A hidden caption still narrates to a screen reader.
     let class = if options.captions == Captions::Hidden { "unseen" } else { "caption" };
@@ -200,7 +200,7 @@ fn narration(screen: &Screen<'_>, story: &Story, suggestion: Option<&Suggestion>
     html! {
         <p {class}>
             <span aria-live={live} aria-atomic="true" data-testid="caption">{ text }</span>{ " " }{ why }
-            <strong aria-live={live} aria-atomic="true" data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()).unwrap_or_default() }{ next_hint }</strong>
+            <strong aria-live={live} aria-atomic="true" data-testid="suggestion">{ suggestion.map_or_default(|suggestion| suggestion.text.clone()) }{ next_hint }</strong>
         </p>
     }
 }

@@ -174,7 +174,7 @@ impl DatabaseAnswer {
 
     pub(super) fn conclude_unwritable(&mut self, reason: Option<String>) {
         self.is_writable = false;
-        let reason = reason.map(|reason| format!(": {reason}")).unwrap_or_default();
+        let reason = reason.map_or_default(|reason| format!(": {reason}"));
         self.say("No write succeeds".to_owned(), &format!("with these settings, even without a failure{reason}."));
     }
 

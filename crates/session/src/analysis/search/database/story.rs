@@ -86,7 +86,7 @@ pub(super) fn scenario(
                     ("is acknowledged", "by")
                 };
                 let server = answered.iter().rfind(|(known, _)| *known == operation).map(|(_, server)| *server);
-                let by = server.map(|server| format!(" {preposition} {server}")).unwrap_or_default();
+                let by = server.map_or_default(|server| format!(" {preposition} {server}"));
                 (session.named(format!("The write of {} **{verb}**{by}.", session.file_name(file))), server)
             }
             EventKind::UpdateAnswered { operation, server, .. } => {
@@ -141,8 +141,7 @@ pub(super) fn scenario(
 fn conclusion(deployment: &Deployment, trial: &Trial, lost: &[&str]) -> String {
     match lost.len() {
         0 if outcome::outage(trial, false).0 == WriteOutage::Indefinite => {
-            let reason =
-                outcome::last_failure(deployment, trial).map(|reason| format!(": {reason}")).unwrap_or_default();
+            let reason = outcome::last_failure(deployment, trial).map_or_default(|reason| format!(": {reason}"));
             format!("**No acknowledged write is lost in this run,** but the last write did not succeed{reason}.")
         }
         0 => "**No acknowledged write is lost in this run.**".to_owned(),

@@ -104,7 +104,7 @@ fn explain_failure(
         earlier.failure(*operation).cloned()
     });
     // If the operation also fails without the fault that it met, that fault is not the reason.
-    let stops = why.as_ref().map(|why| blamed_stops(why, events, started.id)).unwrap_or_default();
+    let stops = why.as_ref().map_or_default(|why| blamed_stops(why, events, started.id));
     let why = why.filter(|_| !stops.iter().any(|stop| attribution.irrelevant.contains(stop)));
     steps.list_all(stops);
     let outcome =

@@ -66,7 +66,7 @@ impl Probed {
             }),
             Err(operation) => {
                 let why = world.failure(operation).cloned().or_else(|| Some(world.overdue(file)?.1));
-                let why = why.map(|why| format!(", because {why}")).unwrap_or_default();
+                let why = why.map_or_default(|why| format!(", because {why}"));
                 let is_read = matches!(request, FileRequest::Read { .. });
                 let (harm, verb) = if is_read { (Harm::Unreadable, "read") } else { (Harm::Unwritable, "write") };
                 Some((harm, format!("{client} can't {verb} {name} now{why}.")))

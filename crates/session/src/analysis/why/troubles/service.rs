@@ -152,7 +152,7 @@ impl Kind for SlowCall {
         let Ending { started, ended: end, .. } = &*self.0;
         steps.list_all([started.id, end.id]);
         let took = shown_span(end.at.since(started.at));
-        let wait = self.longest_wait(steps, session).map(|wait| format!(" {wait}")).unwrap_or_default();
+        let wait = self.longest_wait(steps, session).map_or_default(|wait| format!(" {wait}"));
         Some(say![Statement::quote(format!("The call to {name} took {took}.{wait}"))])
     }
 }

@@ -78,7 +78,7 @@ impl Crdt {
     }
 
     pub fn value(&self) -> Content {
-        let counter = self.counter.map(|count| count.to_string().into_bytes()).unwrap_or_default();
+        let counter = self.counter.map_or_default(|count| count.to_string().into_bytes());
         Content::new(&[counter, self.set.value(), self.text.value()].concat())
     }
 }
