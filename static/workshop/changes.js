@@ -6,7 +6,10 @@ const VALUES_LIMIT = 3;
 
 /** @typedef {{ path: string, value: unknown }} Difference */
 
-/** @type {(value: unknown) => value is Record<string, unknown>} */
+/**
+ * @param {unknown} value
+ * @returns {value is Record<string, unknown>}
+ */
 const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** A key such as "constructor" must not find what every object inherits. @type {(object: Record<string, unknown>, key: string) => unknown} */

@@ -238,10 +238,10 @@ fn one_press_applies_the_fix_wherever_the_weak_setting_comes_from() {
 fn an_exercise_gets_the_audit_and_no_fix() {
     let mut game = Game::new(&cluster("protocol.acks = \"none\""), Place::Exercise);
     finish(&mut game);
-    assert_eq!(game.audited.as_ref().unwrap().with_faults(2), []);
+    assert_eq!(game.audited.as_ref().unwrap().with_faults(2).len(), 0);
     game.try_pairs();
     finish(&mut game);
-    assert_ne!(game.audited.as_ref().unwrap().with_faults(2), []);
+    assert_ne!(game.audited.as_ref().unwrap().with_faults(2).len(), 0);
     assert!(game.result.is_none() && game.fix().is_none());
 }
 
