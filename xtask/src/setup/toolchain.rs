@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{self, Command};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::project::Project;
 use crate::system::process::{command, find, output};
@@ -30,7 +30,11 @@ impl Toolchain {
     pub fn find() -> Result<Self> {
         match Self::Default.probe() {
             Ok(()) => Ok(Self::Default),
-            Err(_) if is_linked() => Self::Linked.probe().map(|()| Self::Linked),
+            Err(_) if is_linked() => {
+                let version = output(command("rustup").args(["run", LINKED, "rustc", "--version"])).unwrap_or_default();
+                require_recent(version.trim_start_matches("rustc "))?;
+                Self::Linked.probe().map(|()| Self::Linked)
+            }
             Err(error) => Err(error),
         }
     }
@@ -113,6 +117,14 @@ impl Toolchain {
     }
 }
 
+/// Refuses a version of Rust that is older than the one in `Cargo.toml`.
+pub fn require_recent(version: &str) -> Result<()> {
+    let oldest = env!("CARGO_PKG_RUST_VERSION");
+    let numbers = |text: &str| text.split('.').map_while(|part| part.parse().ok()).collect::<Vec<u32>>();
+    ensure!(numbers(version) >= numbers(oldest), "Rust {oldest} or later is needed, but the system's is {version}");
+    Ok(())
+}
+
 fn sysroot(mut rustc: Command) -> Option<String> {
     output(rustc.args(["--print", "sysroot"]))
 }
@@ -128,6 +140,13 @@ fn lists_toolchain(list: &str, name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn versions_of_rust_are_compared_as_numbers() {
+        assert!(require_recent("1.96.0+dfsg1-1~deb12u2").is_err());
+        assert!(require_recent("1.100.0+dfsg1-1").is_ok());
+        assert!(require_recent("1.101.1 (20ddd0171 2027-01-21)").is_ok());
+    }
 
     #[test]
     fn a_toolchain_is_known_by_its_whole_name() {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::project;
-use crate::setup::toolchain::{LINKED, TARGET};
+use crate::setup::toolchain::{LINKED, TARGET, require_recent};
 use crate::system::cargo_messages::{self, Artifact};
 use crate::system::process::{command, find, output, quietly};
 use crate::system::{apt, files};
@@ -37,8 +37,8 @@ fn install_packages() -> Result<()> {
     if find("apt-get").is_none() {
         bail!("this system has no apt-get");
     }
-    // The compiler's LLVM version comes from the package lists, which a fresh machine doesn't have yet.
-    let llvm = apt::llvm_of("rust-web-llvm").or_else(|_| apt::update().and_then(|()| apt::llvm_of("rust-web-llvm")))?;
+    require_recent(&apt::offered_version("rustc-web")?)?;
+    let llvm = apt::llvm_of("rust-web-llvm")?;
     // Without the linker of the same LLVM version, `rust-lld` is a dangling link.
     let lld = format!("lld-{llvm}");
     apt::install(&["rustc-web", "cargo-web", "rust-web-src", "rust-web-llvm", &lld])
