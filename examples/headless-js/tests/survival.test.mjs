@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Cluster } from "replicarium";
 
 test("a file survives its primary", () => {
@@ -32,7 +32,7 @@ test("asynchronous replication can lose a write", () => {
   assert.throws(() => cluster.read("order.txt"), { kind: "lost" });
 });
 
-test("a write survives any one kill", () => {
+test("a write survives any one kill", async () => {
   const cases = fc.record({
     protocol: fc.constantFrom("primary-replica", "chain", "raft", "quorum"),
     seed: fc.nat(),
@@ -54,5 +54,5 @@ test("a write survives any one kill", () => {
     }
   });
   // Remove the seed to try new cases in each run.
-  fc.assert(survives, { seed: 1, includeErrorInReport: true });
+  await fc.assert(survives, { seed: 1 });
 });
