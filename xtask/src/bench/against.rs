@@ -56,8 +56,11 @@ pub fn compare(project: &Project, commit: &str) -> Result<()> {
     let natively = Platform { name: "natively", cargo_test: &|| native::cargo_test(project), target: &target };
     let in_node = Platform { name: "in Node", cargo_test: &|| wasm(project, &ready), target: &wasm_target };
     // The test runner accepts only the Wasm of its own version.
-    let runs_in_node = earlier.locks("wasm-bindgen", &project.locked_version("wasm-bindgen")?)?;
-    let platforms = if runs_in_node { vec![natively, in_node] } else { vec![natively] };
+    let keeps_libraries = earlier.locks("wasm-bindgen", &project.locked_version("wasm-bindgen")?)?;
+    if !keeps_libraries {
+        earlier.use_lock_of(project.root())?;
+    }
+    let platforms = [natively, in_node];
 
     let sides = Sides { checkout: project.root(), earlier: &earlier };
     let benchmarks = sides.build(&platforms)?;
@@ -72,8 +75,8 @@ pub fn compare(project: &Project, commit: &str) -> Result<()> {
     if benchmarks == Benchmarks::Own {
         println!("{id} ran its own benches/, because today's don't compile there. The workloads may differ.");
     }
-    if !runs_in_node {
-        println!("Nothing was measured in Node, because {id} has another version of wasm-bindgen.");
+    if !keeps_libraries {
+        println!("{id} has another wasm-bindgen, so it was built with today's libraries, as far as it accepts them.");
     }
     Ok(())
 }

@@ -51,6 +51,11 @@ impl Export {
         Ok(lock.contains(&format!("name = \"{package}\"\nversion = \"{version}\"\n")))
     }
 
+    /// Gives it the locked versions of that checkout. Cargo replaces those that its manifests don't accept.
+    pub fn use_lock_of(&self, checkout: &Path) -> Result<()> {
+        files::write(&self.root.join("Cargo.lock"), files::read(&checkout.join("Cargo.lock"))?)
+    }
+
     /// Cargo notices a change by a file's time, and a plain copy keeps the old time on some systems.
     fn replace_benches(&self, source: &Path) -> Result<()> {
         let folder = self.root.join(BENCHES);
