@@ -134,7 +134,7 @@ test("a course is published, solved in the browser, handed in and graded as the 
 
   write("roster.csv", "id,name\n1001,Student A\n1002,Student B\n1003,Student C\n1004,Student D\n");
   write("submissions/1002/survive-a-restart.js", solution);
-  write("submissions/1003/copied.toml", read("submissions/1001/replicarium-answers.toml"));
+  write("submissions/1003/copied.toml", read("submissions/1001/replicarium-answers-1001.toml"));
   const rows = (command) => {
     replicarium(command, 1);
     return read("grades.csv").trimEnd().split("\n").map((line) => line.split(",").slice(0, 9).join(","));

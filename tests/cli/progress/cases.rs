@@ -77,11 +77,29 @@ fn an_exported_file_survives_an_erasure_but_another_tab_doesnt() {
     let mut tab = Tab::default();
     tab.submit(&exercise("lose-memo", 1), true, 1);
     let before = tab.progress.clone();
-    tab.progress.erase();
+    tab.progress.erase(&tab.learner);
     tab.progress.merge(before.clone());
     assert!(!tab.progress.has_work());
     tab.progress.import(read(&before.text()));
     assert!(tab.standing("lose-memo").has_passed());
+}
+
+#[test]
+fn a_backup_has_the_present_students_work_and_no_trace_of_another() {
+    let mut tab = Tab::of(student("first-id"), 1);
+    tab.progress.set_name(&tab.learner, "First Name", 1);
+    tab.submit(&exercise("lose-memo", 1), true, 2);
+    tab.switch_to(student("second-id"), 3);
+    tab.progress.set_name(&tab.learner, "Second Name", 3);
+    tab.submit(&exercise("which-gone", 1), true, 4);
+    tab.open(&exercise("memo-lesson", 1), 5);
+    let text = tab.progress.backup(&tab.learner).text();
+    for trace in ["first-id", "First Name", "lose-memo"] {
+        assert!(!text.contains(trace), "{text}");
+    }
+    for id in ["which-gone", "memo-lesson"] {
+        assert_eq!(read(&text).standing(&tab.learner, id), tab.standing(id));
+    }
 }
 
 #[test]

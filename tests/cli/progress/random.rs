@@ -30,11 +30,16 @@ impl Model {
         *best = percent.max(*best);
     }
 
-    fn import(&mut self, other: &Self) {
-        for (subject, percent) in &other.best {
+    fn erase(&mut self, student: &str) {
+        self.best.retain(|(owner, _), _| owner != student);
+        self.first.retain(|((owner, _), _), _| owner != student);
+    }
+
+    fn import(&mut self, other: &Self, student: &str) {
+        for (subject, percent) in other.best.iter().filter(|((owner, _), _)| owner == student) {
             self.earn(subject, *percent);
         }
-        for (key, answer) in &other.first {
+        for (key, answer) in other.first.iter().filter(|(((owner, _), _), _)| owner == student) {
             let first = self.first.entry(key.clone()).or_insert(*answer);
             *first = (*answer).min(*first);
         }
@@ -128,12 +133,13 @@ fn play(seed: u64, learners: &[Learner]) -> (Computer, Vec<Progress>) {
             }
             35 => computer.act(tab, |tab| tab.progress.set_name(&tab.learner, &format!("Name {seed}.{now}"), now)),
             36..=38 => {
-                computer.act(tab, |tab| tab.progress.import(other.progress()));
-                computer.model.import(&other.model);
+                let learner = computer.tabs[tab].learner.clone();
+                computer.act(tab, |tab| tab.progress.import(read(&other.progress().backup(&learner).text())));
+                computer.model.import(&other.model, &id_of(&learner));
             }
             _ if now < STEPS / 2 => {
-                computer.act(tab, |tab| tab.progress.erase());
-                computer.model = Model::default();
+                computer.act(tab, |tab| tab.progress.erase(&tab.learner));
+                computer.model.erase(&id_of(&computer.tabs[tab].learner));
             }
             _ => {}
         }

@@ -12,6 +12,7 @@ mod format;
 mod graded_try;
 mod learner;
 mod mark;
+mod ownership;
 mod platform_record;
 mod record;
 mod register;
@@ -21,7 +22,7 @@ mod standing;
 mod step;
 mod version_1;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 pub use self::draft::Draft;
 pub use self::graded_try::GradedTry;
@@ -101,11 +102,6 @@ impl Progress {
         self.merge(other);
     }
 
-    /// Forgets everything, also in the copies that are merged later.
-    pub fn erase(&mut self) {
-        *self = Self { generation: self.generation.saturating_add(1), ..Self::default() };
-    }
-
     /// How often it was erased.
     #[must_use]
     pub fn generation(&self) -> u32 {
@@ -127,13 +123,6 @@ impl Progress {
     #[must_use]
     pub fn student(&self) -> Option<&str> {
         self.student.value()
-    }
-
-    /// The IDs of all students who have tried anything, in lower case.
-    #[must_use]
-    pub fn students(&self) -> BTreeSet<&str> {
-        let tried = self.records.values().flatten().filter(|(owner, record)| *owner != NOBODY && record.tries > 0);
-        tried.map(|(owner, _)| owner.as_str()).collect()
     }
 
     /// Switches to the student with this ID.
@@ -162,19 +151,6 @@ impl Progress {
     #[must_use]
     pub fn has_work(&self) -> bool {
         self.records.values().flat_map(BTreeMap::values).any(|record| record.is_done || record.tries > 0)
-    }
-
-    /// Whether the work that has no ID is this student's.
-    #[must_use]
-    pub fn is_first_student(&self, learner: &Learner) -> bool {
-        let first = self.first_student.value().map(learner::key_of);
-        first.is_none() || first == learner.student_key()
-    }
-
-    /// The owners whose work is this student's.
-    fn owners(&self, learner: &Learner) -> Vec<String> {
-        let owns_anonymous = !learner.is_assigned() || self.is_first_student(learner);
-        learner.student_key().into_iter().chain(owns_anonymous.then(|| NOBODY.to_owned())).collect()
     }
 
     fn record_mut(&mut self, id: &str, owner: &str) -> &mut Record {

@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 
 use super::record::Record;
-use super::register::Register;
 use super::{Draft, GradedTry, Learner, Progress, Score, Timestamp};
 use crate::ENGINE_VERSION;
 use crate::error::ExerciseError;
@@ -69,11 +68,7 @@ impl Progress {
     #[must_use]
     pub fn handed_in(&self, learner: &Learner, only: Option<&str>) -> Self {
         let owner = learner.student_key().unwrap_or_default();
-        let student = Register::new(learner.student().map(str::to_owned), 0);
-        let mut file = Self { first_student: student.clone(), student, ..Self::default() };
-        if let Some(name) = self.name(learner) {
-            file.names.insert(owner.clone(), Register::new(Some(name.to_owned()), 0));
-        }
+        let mut file = self.without_work(learner);
         for id in self.ids().filter(|id| only.is_none_or(|only| only == *id)) {
             let Standing { tries, began, is_done, mut own, .. } = self.standing(learner, id);
             own.iter_mut().filter_map(|one| one.streak.as_mut()).for_each(|streak| streak.carried = 0);

@@ -26,14 +26,15 @@ impl CourseState {
     }
 
     pub(super) fn erase(&mut self, out: &mut Effects) {
-        self.change_progress(|progress, _, _| progress.erase());
+        self.change_progress(|progress, learner, _| progress.erase(learner));
         self.confirms_erase = false;
         out.announce("Your progress has been erased.");
         out.focus("[data-testid='progress-erase']");
     }
 
     pub(super) fn export_progress(&self, out: &mut Effects) {
-        files::download("replicarium-progress.toml", &Content::new(file_text(&self.progress).as_bytes()));
+        let text = file_text(&self.progress.backup(&self.learner()));
+        files::download(&self.file_name("replicarium-progress"), &Content::new(text.as_bytes()));
         out.info("Keep this backup for “Import”. To hand in your work, press “Save all answers” instead.");
     }
 
@@ -105,7 +106,7 @@ impl CourseState {
 
     /// Saves the student's tries that count, which `grade` takes as one submission.
     pub(super) fn deliver_all(&self, delivery: Delivery, out: &mut Effects) {
-        let name = with_student("replicarium-answers", self.name().as_deref());
+        let name = self.file_name("replicarium-answers");
         deliver(delivery, &name, &file_text(&self.progress.handed_in(&self.learner(), None)));
         if delivery == Delivery::Download && platform::is_present() {
             out.info(format!("Keep {name} for “Import”, or for your teacher."));
@@ -132,13 +133,13 @@ impl CourseState {
         }) else {
             // Only `grade` has the earlier revision from which such an answer's variant follows.
             let text = file_text(&self.progress.handed_in(&self.learner(), Some(&exercise.id)));
-            let name = with_student(&exercise.id, self.name().as_deref());
+            let name = self.file_name(&exercise.id);
             if deliver(delivery, &name, &text) {
                 out.info(format!("Saved {name}."));
             }
             return;
         };
-        let name = file_name(&submission);
+        let name = self.file_name(&format!("{}-{}", submission.exercise, submission.seed));
         let is_downloaded = deliver(delivery, &name, &text);
         let shown = opened.last_submission.as_deref().cloned().unwrap_or_else(|| opened.answered());
         if (Submission { name: shown.name.clone(), engine: shown.engine.clone(), ..submission }) != shown
@@ -148,6 +149,11 @@ impl CourseState {
         } else if is_downloaded {
             out.info(format!("Saved {name}."));
         }
+    }
+
+    /// It has the student's name, or else their ID, so that a class can share one folder.
+    fn file_name(&self, stem: &str) -> String {
+        with_student(stem, self.name().as_deref().or(self.learner().student()))
     }
 }
 
@@ -168,11 +174,6 @@ fn deliver(delivery: Delivery, name: &str, text: &str) -> bool {
     is_downloaded
 }
 
-/// The name of a submission's file. It includes the student's name, so that a class can share one folder.
-fn file_name(submission: &Submission) -> String {
-    with_student(&format!("{}-{}", submission.exercise, submission.seed), submission.name.as_deref())
-}
-
 fn with_student(stem: &str, name: Option<&str>) -> String {
     let typed = name.unwrap_or_default();
     let words = typed.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
@@ -187,10 +188,7 @@ mod tests {
 
     #[test]
     fn the_file_name_includes_the_students_name() {
-        let text = "submission = 1\nexercise = \"a-b\"\nrevision = 1\nengine = \"1\"\nseed = 61\n";
-        let mut submission = Submission::read("a.toml", text).unwrap();
-        assert_eq!(file_name(&submission), "a-b-61.toml");
-        submission.name = Some(" Zoë O'Hara/.. ".to_owned());
-        assert_eq!(file_name(&submission), "a-b-61-zoë-o-hara.toml");
+        assert_eq!(with_student("a-b-61", None), "a-b-61.toml");
+        assert_eq!(with_student("a-b-61", Some(" Zoë O'Hara/.. ")), "a-b-61-zoë-o-hara.toml");
     }
 }

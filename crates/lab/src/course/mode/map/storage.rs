@@ -17,8 +17,7 @@ pub(super) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
             <label key="import" class="button is-quiet">{ "Import" }
                 <input class="hidden" type="file" data-testid="progress-import" onchange={files::on_chosen(act, taken)} /></label>
             if state.confirms_erase {
-                if let Some(warning) = erase_warning(state) { <small key="others" class="alarm" role="alert" data-testid="erase-others">{ warning }</small> }
-                <button key="sure" class="danger" data-testid="progress-erase-sure" onclick={emit(|| CourseAct::Erase(true))}>{ "Erase everything" }</button>
+                <button key="sure" class="danger" data-testid="progress-erase-sure" onclick={emit(|| CourseAct::Erase(true))}>{ "Erase my progress" }</button>
                 // It takes the place of the button just clicked, so that a double click does no harm.
                 <button key="keep" class="is-quiet" data-testid="progress-keep" onclick={emit(|| CourseAct::Erase(false))}>{ "Cancel" }</button>
             } else if !platform::is_present() {
@@ -26,12 +25,6 @@ pub(super) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
             }
         </div>
     }
-}
-
-fn erase_warning(state: &CourseState) -> Option<String> {
-    let learner = state.learner();
-    let others: Vec<&str> = state.progress.students().into_iter().filter(|id| !learner.has_id(id)).collect();
-    (!others.is_empty()).then(|| format!("This also erases the work of other student IDs: {}.", others.join(", ")))
 }
 
 fn storage_note(state: &CourseState) -> &'static str {
