@@ -9,6 +9,7 @@ import { allowTranslation } from "./site/translation.js";
 import { addTypeface } from "./site/typeface.js";
 import { updateOnRequest, updatePage } from "./site/update.js";
 import { listenForFiles } from "./workshop/copy-dialog.js";
+import { fetchUnlessStalled, unlessStalled } from "./workshop/download.js";
 import { handleForms } from "./workshop/forms.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
 import { requestPersistence } from "./workshop/persistence.js";
@@ -36,21 +37,15 @@ if (!placeholder) {
 }
 
 /**
- * Moves the bar until the body has arrived. It counts decoded bytes, as the recorded size does; Content-Length counts
- * compressed ones. Without a recorded size the bar stays indeterminate.
+ * The recorded size counts decoded bytes too, while Content-Length counts compressed ones. Without a recorded size the bar
+ * stays indeterminate.
  *
- * @param {Response} response
- * @returns {Promise<void>}
+ * @param {number} received
+ * @returns {void}
  */
-async function showProgress(response) {
+function showProgress(received) {
   const total = Number(program.dataset.bytes);
-  if (!response.body || !total) {
-    return;
-  }
-  const reader = response.body.getReader();
-  let received = 0;
-  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-    received += chunk.value.length;
+  if (total) {
     bar.value = Math.floor((100 * received) / total);
     amount.textContent = `${bar.value} %`;
   }
@@ -117,15 +112,14 @@ async function load() {
     return;
   }
   const [response, bindings, hasStyles = true] = await Promise.all([
-    fetch(program.content),
-    import(String(program.dataset.bindings)),
-    Reflect.get(window, "replicariumHasStyles"),
+    fetchUnlessStalled(program.content, { onProgress: showProgress }),
+    unlessStalled(import(String(program.dataset.bindings))),
+    unlessStalled(Reflect.get(window, "replicariumHasStyles")),
   ]);
   if (!response.ok || !hasStyles) {
     throw new Error(response.ok ? "the styles can't be fetched" : `${response.url} can't be fetched: status ${response.status}`);
   }
-  // The browser caches compiled code only for the original response, so the bar reads a copy.
-  const [, wasm] = await Promise.all([showProgress(response.clone()), bindings.default({ module_or_path: response })]);
+  const wasm = await bindings.default({ module_or_path: response });
   if (isLab) {
     // `embed/page.js` and the offline worker wait for these signals.
     Object.assign(window, { wasmBindings: bindings });
@@ -141,6 +135,8 @@ addEventListener("replicarium-work-stored", requestPersistence);
 if (isLab) {
   front.remove();
   showCourseHeading();
+  // `crates/lab/src/course/load.rs` calls it.
+  Object.assign(window, { replicariumFetch: (/** @type {string} */ address, /** @type {number} */ limit) => fetchUnlessStalled(address, { limit }) });
   // The lab's own views place the focus themselves.
   keepFocus(document, ".on-lesson, .on-map");
   allowTranslation(/** @type {HTMLElement} */ (document.querySelector("#app")));

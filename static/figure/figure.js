@@ -5,6 +5,7 @@ import { unlessLeaving } from "../site/leaving.js";
 import { allowTranslation } from "../site/translation.js";
 import { addTypeface } from "../site/typeface.js";
 import { listenForFiles } from "../workshop/copy-dialog.js";
+import { fetchUnlessStalled, unlessStalled } from "../workshop/download.js";
 import { handleForms } from "../workshop/forms.js";
 import { interpretOnDemand } from "../workshop/on-demand.js";
 import { panicMessage } from "../workshop/panic-message.js";
@@ -48,8 +49,8 @@ async function download() {
   addTypeface();
   listenForFiles();
   interpretOnDemand(() => import("../workshop/interpreter.js"));
-  const wasm = fetch(new URL("./program_bg.wasm", import.meta.url));
-  const [program, response] = await Promise.all([import("./program.js"), wasm]);
+  const wasm = fetchUnlessStalled(new URL("./program_bg.wasm", import.meta.url));
+  const [program, response] = await Promise.all([unlessStalled(import("./program.js")), wasm]);
   await program.default({ module_or_path: response });
   program.onPanic(() => {
     hasStopped = true;

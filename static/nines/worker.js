@@ -1,10 +1,11 @@
 // Runs the model off the page's thread. It answers each request on the port that comes with it.
 
+import { fetchUnlessStalled } from "../workshop/download.js";
 import init, { Calculation, fields } from "./program.js";
 
 /** How long the sampling may run before another request gets a turn. */
 const SLICE_MS = 30;
-const ready = fetch(new URL("./program_bg.wasm", import.meta.url)).then((response) => init({ module_or_path: response }));
+const ready = fetchUnlessStalled(new URL("./program_bg.wasm", import.meta.url)).then((response) => init({ module_or_path: response }));
 
 /** Of the last valid inputs. @type {Calculation} */
 let calculation;

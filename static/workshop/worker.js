@@ -1,6 +1,7 @@
 // Runs and grades the code off the page's thread. It answers each request on the port that comes with it.
 
 import init, { WorkshopExercise, loadChecks, workshopRepeat, workshopSource } from "../playground.js";
+import { fetchUnlessStalled } from "./download.js";
 import { createInterpreter } from "./interpreter.js";
 
 /**
@@ -15,7 +16,7 @@ import { createInterpreter } from "./interpreter.js";
 const SLICE_MS = 50;
 const ready = Promise.all([
   createInterpreter().then((replicariumInterpret) => Object.assign(globalThis, { replicariumInterpret })),
-  fetch(new URL("../playground_bg.wasm", import.meta.url)).then((response) => init({ module_or_path: response })),
+  fetchUnlessStalled(new URL("../playground_bg.wasm", import.meta.url)).then((response) => init({ module_or_path: response })),
 ]);
 
 /** @type {Map<string, WorkshopExercise>} */
@@ -28,7 +29,7 @@ const exercises = new Map();
 async function exercise(id) {
   let known = exercises.get(id);
   if (!known) {
-    const response = await fetch(`../exercises/workshop/${id}.toml`);
+    const response = await fetchUnlessStalled(`../exercises/workshop/${id}.toml`);
     if (!response.ok) {
       throw `The exercise could not be downloaded: status ${response.status}.`;
     }

@@ -7,6 +7,7 @@ import { constants, gunzipSync, gzipSync } from "node:zlib";
 
 import { dist, folder, serve, until, visit, within } from "./browser.mjs";
 import { assertAccessible } from "./simple.mjs";
+import { stallingSite } from "./stalling.mjs";
 
 const files = folder(dist);
 const WASM = readdirSync(dist).find((name) => name.endsWith("_bg.wasm"));
@@ -165,6 +166,19 @@ test("the calculator and an exercise can be tried again after a failed download"
     await retry.waitFor();
     isDown = false;
     await retry.click();
+    await page.getByTestId(wanted).waitFor();
+    await page.context().close();
+  }
+});
+
+test("a download that stalls can be tried again", async () => {
+  for (const [path, address, wanted] of [
+    [WASM, "?lab", "server-S1"],
+    ["exercises/lose-an-ok.toml", "#/course/lose-an-ok", "hand-in"],
+  ]) {
+    const site = await stallingSite(`/${path}`);
+    const page = await visit(`${site.origin}/${address}`);
+    await site.retry(page);
     await page.getByTestId(wanted).waitFor();
     await page.context().close();
   }

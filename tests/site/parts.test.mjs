@@ -7,6 +7,7 @@ import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
 import { assertAccessible, navigate } from "./simple.mjs";
+import { stallingSite } from "./stalling.mjs";
 
 const files = folder(dist);
 const isSplit = readdirSync(join(dist, "figure")).some((name) => name.startsWith("split_"));
@@ -91,6 +92,15 @@ test("Share needs only its own part to export the run", options, async () => {
   await page.goto(await page.getByTestId("share-link").inputValue());
   await page.getByRole("dialog").waitFor({ state: "detached" });
   await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
+  await page.context().close();
+});
+
+test("a part that stalls can be tried again", options, async () => {
+  const site = await stallingSite("/figure/split_sharing");
+  const page = await visit(site.origin);
+  await page.locator("#front").getByTestId("share").click();
+  await site.retry(page);
+  await page.getByTestId("share-file").waitFor();
   await page.context().close();
 });
 

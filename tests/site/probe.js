@@ -13,14 +13,15 @@
   const nextTask = () => new Promise((resolve) => real.setTimeout(resolve));
   const nextFrame = () => new Promise(real.requestAnimationFrame).then(nextTask);
 
-  /** The delay of each pending timer. @type {Map<number, number>} */
+  /** The pending timers. @type {Map<number, { delay: number, fire: () => void }>} */
   const timers = new Map();
   window.setTimeout = (callback, delay = 0, ...parameters) => {
-    const id = real.setTimeout(() => {
-      timers.delete(id);
+    const fire = () => {
+      window.clearTimeout(id);
       callback(...parameters);
-    }, delay);
-    timers.set(id, delay);
+    };
+    const id = real.setTimeout(fire, delay);
+    timers.set(id, { delay, fire });
     return id;
   };
   window.clearTimeout = (id) => {
@@ -106,7 +107,7 @@
   const animations = () =>
     roots.flatMap((root) => root.getAnimations()).filter((one) => one.timeline === document.timeline && one.playState !== "finished");
 
-  const isBusy = (delayMs) => pendingSlices > 0 || [...timers.values()].some((delay) => delay <= delayMs);
+  const isBusy = (delayMs) => pendingSlices > 0 || [...timers.values()].some(({ delay }) => delay <= delayMs);
 
   async function withoutFrames(action) {
     frameHolds += 1;
@@ -140,6 +141,8 @@
   window.probe = {
     idle,
     settled,
+    /** Fires the pending timers of this delay now. */
+    expire: (delayMs) => [...timers.values()].filter(({ delay }) => delay === delayMs).forEach(({ fire }) => fire()),
     awaitsFrame: () => frames.size > 0,
     /** From now on long work advances only by `step`, so that no machine finishes it before the test has looked. */
     holdSlices: () => void (heldSlices ??= []),

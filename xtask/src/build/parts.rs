@@ -18,10 +18,12 @@ const SMALL_CHUNK_BYTES: usize = 16_000;
 /// A Wasm module without code, which has each small chunk as a custom section.
 const BUNDLE: &str = "chunk_small.wasm";
 
+const DOWNLOAD: &str = include_str!("../../../static/workshop/download.js");
+
 /// Vite inlines the smallest parts as `data:` addresses, which a content security policy forbids fetching.
 const FETCH_PART: &str = r#"
 async function fetchPart(url) {
-    if (url.protocol !== "data:") return fetch(url);
+    if (url.protocol !== "data:") return fetchUnlessStalled(url);
     return new Response(Uint8Array.from(atob(url.pathname.split(",")[1]), (letter) => letter.charCodeAt(0)));
 }
 "#;
@@ -52,7 +54,7 @@ pub fn split(built: &Path, folder: &Path, stem: &str) -> Result<PathBuf> {
     replace(&mut loader, "deps.map(d => d())", "deps.map(d => d().catch(d))")?;
     // The page reports a failure itself, unless the part was only prefetched or the page is being left.
     replace(&mut loader, "console.error(e)", "console.info(e)")?;
-    files::write(&folder.join(LOADER), loader + FETCH_PART)?;
+    files::write(&folder.join(LOADER), loader + DOWNLOAD + FETCH_PART)?;
     Ok(folder.join(format!("{stem}.wasm")))
 }
 

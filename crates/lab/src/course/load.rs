@@ -1,17 +1,23 @@
 //! Fetches a course's files on demand.
 
-use js_sys::{Reflect, Uint8Array};
+use js_sys::{Promise, Reflect, Uint8Array};
 use replicarium_course::EXERCISE_SIZE_LIMIT_BYTES;
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{ReadableStreamDefaultReader, Response};
 
 use crate::act::load_error::LoadError;
-use crate::browser::dom;
 use crate::course::platform;
 
 /// The folder of the built-in course, relative to the page.
 const FOLDER: &str = "exercises";
+
+#[wasm_bindgen]
+extern "C" {
+    /// `static/loader.js` defines it. The download fails if it stalls.
+    #[wasm_bindgen(js_name = replicariumFetch, catch)]
+    fn start_fetch(address: &str, limit_bytes: usize) -> Result<Promise, JsValue>;
+}
 
 /// Fetches a file of the built-in course.
 pub(super) async fn text(file: &str) -> Result<String, LoadError> {
@@ -68,7 +74,7 @@ pub(super) async fn foreign(address: &str) -> Result<String, LoadError> {
 }
 
 async fn fetch(address: &str) -> Option<Response> {
-    let answer = JsFuture::from(dom::window()?.fetch_with_str(address)).await.ok()?;
+    let answer = JsFuture::from(start_fetch(address, EXERCISE_SIZE_LIMIT_BYTES).ok()?).await.ok()?;
     answer.dyn_into().ok()
 }
 

@@ -21,7 +21,7 @@ pub enum Platform {
 fn configuration(platform: Platform, modules: &Path, files: &[PathBuf]) -> Value {
     let mut options = match platform {
         Platform::Browser => {
-            json!({ "lib": ["es2022", "dom"], "module": "esnext", "moduleResolution": "bundler", "types": [] })
+            json!({ "lib": ["es2024", "dom"], "module": "esnext", "moduleResolution": "bundler", "types": [] })
         }
         Platform::Node => {
             json!({ "lib": ["es2025"], "module": "nodenext", "types": ["node"], "typeRoots": [modules.join("@types")] })
