@@ -247,7 +247,7 @@ async function share() {
   const isFresh = onStage && (await ask("source", onStage)) === editor.text;
   const link = isFresh ? onStage : (await ask("run", id, editor.text)).link;
   const field = /** @type {HTMLTextAreaElement} */ (byId("link"));
-  field.value = new URL(`#${id}/${link}`, location.href).href;
+  field.value = new URL(`${location.pathname}#${id}/${link}`, location.href).href;
   dialog.showModal();
   field.select();
 }

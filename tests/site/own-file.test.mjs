@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
-import { assertAccessible, says, speedUp } from "./simple.mjs";
+import { assertAccessible, chooseFile, says, speedUp } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 
@@ -67,4 +67,32 @@ test("a message travels across the table, frame by frame", async () => {
   await page.getByTestId("more-draft.txt").click();
   await page.locator("#front[data-has-moved]").waitFor();
   await page.context().close();
+});
+
+test("a file from the computer enters a link only if its box is ticked, also after a reload and in the lab", async () => {
+  const page = await visit(`${site.origin}/?student=S-4711`);
+  await chooseFile(page, { name: "diary.txt", mimeType: "text/plain", buffer: Buffer.from("Dear diary") });
+  await says(page.getByTestId("copy-S1-diary.txt"), /Dear diary/);
+  await page.reload();
+  await page.getByTestId("share").click();
+  const link = page.getByTestId("share-link");
+  const withheld = await link.inputValue();
+  await assertAccessible(page);
+  await page.getByLabel("Include diary.txt from your computer").check();
+  const included = await link.inputValue();
+  await page.keyboard.press("Escape");
+  await page.getByTestId("site-lab").click();
+  await page.locator("html[data-view=lab]").getByTestId("share").click();
+  const fromLab = await link.inputValue();
+  await page.context().close();
+
+  const reader = await visit(included);
+  await says(reader.getByTestId("copy-S1-diary.txt"), /Dear diary/);
+  for (const address of [withheld, fromLab]) {
+    assert.doesNotMatch(address, /S-4711/);
+    await reader.goto("about:blank");
+    await reader.goto(address);
+    await says(reader.getByTestId("copy-S1-diary.txt"), /Not shared/);
+  }
+  await reader.context().close();
 });

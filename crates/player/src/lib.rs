@@ -22,6 +22,7 @@ mod pace;
 mod parallel;
 pub mod parts;
 mod player;
+pub mod privacy;
 #[cfg(feature = "program")]
 pub mod program;
 pub mod related;

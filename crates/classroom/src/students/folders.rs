@@ -81,11 +81,12 @@ impl<'a> Kind<'a> {
     }
 }
 
-/// Whether a file is named only after what it answers, as the page names it. Any other name may be a student's.
+/// Whether a file is named only after what it answers and its ID, as the page names it. Any other name may be a student's.
 fn has_default_name(upload: &Upload) -> bool {
     // A browser numbers a repeated download as `name (1).toml`.
     let stem = names::key(upload.place.name().split(['.', '(']).next().unwrap_or_default());
-    let is = |name: &str| stem == names::key(name);
+    let id = upload.typed_id().unwrap_or_default();
+    let is = |name: &str| stem == names::key(name) || stem == names::key(&format!("{name}-{id}"));
     match &upload.content {
         Content::Submission(one, _) => is(&one.exercise) || is(&format!("{}-{}", one.exercise, one.seed)),
         Content::Course(_) => is("replicarium-answers") || is("replicarium-progress"),

@@ -116,8 +116,7 @@ pub(crate) enum Dialog {
     Preview(FilePreview),
     /// What can be opened, with the runs saved in the browser.
     Runs(SavedRunList),
-    /// The address of a comparison.
-    ShareComparison(String),
+    ShareComparison(share::SharedComparison),
     /// A text field for any command.
     Command,
     Why,

@@ -4,6 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::panic::PanicHookInfo;
 
 use gloo::events::EventListener;
+use replicarium_player::privacy::{private_files, redacted_link};
+use replicarium_session::Session;
 
 use crate::browser::{dom, embedding};
 
@@ -12,8 +14,9 @@ thread_local! {
     static STOPPED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Remembers the link of the last good state.
-pub(crate) fn remember(link: String) {
+/// Remembers the link of the last good state. It is meant for a bug report, so it has no private file.
+pub(crate) fn remember(session: &Session) {
+    let link = redacted_link(&session.to_link(), &private_files(&[session])).unwrap_or_default();
     LAST_GOOD.with_borrow_mut(|last| *last = link);
 }
 

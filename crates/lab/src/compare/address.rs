@@ -4,7 +4,11 @@
 
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::shortened;
+use replicarium_player::privacy::{PrivateFile, private_files, redacted_link};
+use replicarium_player::view::share::SharedComparison;
+use replicarium_session::Session;
 use replicarium_session::analysis::{Comparison, Side};
+use yew::Callback;
 
 use crate::route::COMPARISON;
 
@@ -18,18 +22,24 @@ pub(crate) struct Address {
     pub(super) length: Span,
     pub(super) names: Option<[String; 2]>,
     skipped: [usize; 2],
+    private_files: Vec<PrivateFile>,
 }
 
 impl Address {
     pub(super) fn of(comparison: &Comparison, skipped: [usize; 2]) -> Self {
         // A link ends at its run's present, and the comparison may show an earlier moment.
-        let link = |side| {
+        let runs = Side::BOTH.map(|side| {
             let mut session = comparison.world(side).session().clone();
             session.seek(session.start() + comparison.length());
-            session.to_link()
-        };
-        let names = Side::BOTH.map(|side| comparison.world(side).name().to_owned());
-        Self { links: Side::BOTH.map(link), length: comparison.length(), names: Some(names), skipped }
+            session
+        });
+        Self {
+            links: runs.each_ref().map(Session::to_link),
+            length: comparison.length(),
+            names: Some(Side::BOTH.map(|side| comparison.world(side).name().to_owned())),
+            skipped,
+            private_files: private_files(&runs.each_ref()),
+        }
     }
 
     /// None unless the fragment is whole. It need not have the names.
@@ -41,7 +51,13 @@ impl Address {
         let value = |wanted: &str| pairs.clone().find(|(key, _)| key == wanted).map(|(_, value)| value);
         let [a, b] = NAME_KEYS.map(|key| value(key).map(|name| shortened(&name).into_owned()));
         let skipped = SKIPPED_KEYS.map(|key| value(key).and_then(|count| count.parse::<u32>().ok()).unwrap_or(0));
-        Some(Self { links, length, names: a.zip(b).map(Into::into), skipped: skipped.map(|count| count as usize) })
+        Some(Self {
+            links,
+            length,
+            names: a.zip(b).map(Into::into),
+            skipped: skipped.map(|count| count as usize),
+            private_files: Vec::new(),
+        })
     }
 
     pub(super) fn name_of(&self, link: &str) -> Option<&str> {
@@ -53,8 +69,19 @@ impl Address {
         self.links.iter().position(|known| known == link).map_or(0, |side| self.skipped[side])
     }
 
+    /// Users copy a page's address, so it has no private file.
     pub(crate) fn fragment(&self) -> String {
-        let [a, b] = &self.links;
+        self.fragment_without(&self.private_files)
+    }
+
+    pub(super) fn shared(self) -> SharedComparison {
+        let files = self.private_files.clone();
+        let fragment = Callback::from(move |withheld: Vec<PrivateFile>| self.fragment_without(&withheld));
+        SharedComparison { files, fragment }
+    }
+
+    fn fragment_without(&self, withheld: &[PrivateFile]) -> String {
+        let [a, b] = self.links.each_ref().map(|link| redacted_link(link, withheld).unwrap_or_default());
         let mut query = form_urlencoded::Serializer::new(String::new());
         query.extend_pairs(NAME_KEYS.into_iter().zip(self.names.iter().flatten()));
         for (key, count) in SKIPPED_KEYS.into_iter().zip(self.skipped).filter(|(_, count)| *count > 0) {

@@ -65,10 +65,7 @@ impl ComparisonMode {
             Act::Playback(act) => return control_playback(state, *act, out),
             Act::Measure => state.measure(),
             Act::Share(Page::Share) => match state.address() {
-                Some(address) => {
-                    let link = format!("{}#{}", dom::page_address(), address.fragment());
-                    out.send(Act::Open(Dialog::ShareComparison(link)));
-                }
+                Some(address) => out.send(Act::Open(Dialog::ShareComparison(address.shared()))),
                 None => out.info("The comparison can be shared once it is ready."),
             },
             // Escape, outside of a dialog.

@@ -1,6 +1,6 @@
 //! The lab's frame around the share dialogs of the player.
 
-use replicarium_player::view::share::{self, Host, Page, RunSnapshot};
+use replicarium_player::view::share::{self, Host, Page, RunSnapshot, SharedComparison};
 use yew::prelude::*;
 
 use super::modal::Modal;
@@ -20,6 +20,6 @@ pub(crate) fn draw(page: Page, host: Host, run: &RunSnapshot, exports: Html, act
     html! { <Modal key={page.title()} title={page.title()} wide=true act={act.clone()}>{ share::draw(props) }</Modal> }
 }
 
-pub(crate) fn comparison(address: &str, act: &Callback<Act>) -> Html {
-    html! { <Modal key="comparison" title={Page::Share.title()} wide=true act={act.clone()}>{ share::comparison(address.to_owned()) }</Modal> }
+pub(crate) fn comparison(shared: &SharedComparison, act: &Callback<Act>) -> Html {
+    html! { <Modal key="comparison" title={Page::Share.title()} wide=true act={act.clone()}>{ share::comparison(shared.clone()) }</Modal> }
 }

@@ -5,6 +5,7 @@ mod history;
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
 use replicarium_engine::sim::Content;
+use replicarium_player::privacy::disk_files;
 use replicarium_player::view::update::{self, Retry};
 use replicarium_scenario::Decoded;
 
@@ -39,7 +40,10 @@ impl Importer {
             ImportAct::ScenarioChosen(list) => {
                 read(list, |name, bytes| Act::Import(ImportAct::ScenarioLoaded(name, bytes)), out);
             }
-            ImportAct::DropLoaded(name, Ok(bytes)) => open_dropped(name, &bytes, dialog, out),
+            ImportAct::DropLoaded(name, Ok(bytes)) => {
+                disk_files::remember(&Content::new(&bytes));
+                open_dropped(name, &bytes, dialog, out);
+            }
             ImportAct::ScenarioLoaded(name, Ok(bytes)) => open_chosen(name, &bytes, dialog, out),
             ImportAct::DropLoaded(name, Err(error)) | ImportAct::ScenarioLoaded(name, Err(error)) => {
                 out.error(format!("{name} could not be read: {error}."));

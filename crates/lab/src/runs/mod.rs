@@ -52,7 +52,7 @@ pub(crate) struct Runs {
 
 impl Runs {
     pub(crate) fn new(branches: Branches) -> Self {
-        crash::remember(branches.session().to_link());
+        crash::remember(branches.session());
         history::replace(branches.current());
         Self { branches, suspended: None, summaries: Summaries::default(), tree: Shared::new(Vec::new()) }
     }
@@ -235,7 +235,7 @@ impl Runs {
 
     /// Updates the crash link, the tree, the saved runs and the branches' summaries after an action.
     pub(crate) fn changed(&mut self, out: &mut Effects) {
-        crash::remember(self.session().to_link());
+        crash::remember(self.session());
         self.rebuild_tree();
         out.schedule_save();
         self.summaries.schedule_scan(&self.branches, out);

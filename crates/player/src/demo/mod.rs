@@ -17,6 +17,6 @@ pub(crate) mod undone;
 use replicarium_scenario::Scenario;
 
 /// Whether a scenario's text is its user's, and not that of a built-in one.
-fn is_own(scenario: &Scenario) -> bool {
+pub(crate) fn is_own(scenario: &Scenario) -> bool {
     !scenario.as_written().is_ok_and(|written| written.is_built_in())
 }

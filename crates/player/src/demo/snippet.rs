@@ -3,6 +3,9 @@
 /// The suffix of the address of a story that is shown in the table.
 pub(crate) const TABLE_SUFFIX: &str = "?table";
 
+/// The parameters that only choose a view. Any other, such as a student's ID, stays out of a shared address.
+const PUBLIC_PARAMETERS: [&str; 2] = ["lab", "view"];
+
 /// What is shared. A slug and a link need no escaping.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Target {
@@ -20,33 +23,36 @@ pub(crate) enum Target {
 
 /// The site, as one of its pages sees it.
 pub(crate) struct Site {
-    /// The address of that page, without its fragment.
-    page: String,
+    /// The address of that page, without its query and its fragment.
+    path: String,
+    /// The part of its query that others may get, with its `?`.
+    query: String,
 }
 
 impl Site {
     pub(crate) fn new(address: &str) -> Self {
-        Self { page: address.split('#').next().unwrap_or(address).to_owned() }
-    }
-
-    fn path(&self) -> &str {
-        self.page.split('?').next().unwrap_or_default()
+        let page = address.split('#').next().unwrap_or(address);
+        let (path, query) = page.split_once('?').unwrap_or((page, ""));
+        let is_public = |parameter: &&str| PUBLIC_PARAMETERS.contains(&parameter.split('=').next().unwrap_or_default());
+        let public: Vec<&str> = query.split('&').filter(is_public).collect();
+        let query = if public.is_empty() { String::new() } else { format!("?{}", public.join("&")) };
+        Self { path: path.to_owned(), query }
     }
 
     fn folder(&self) -> &str {
-        self.path().rsplit_once('/').map_or(self.path(), |(folder, _)| folder)
+        self.path.rsplit_once('/').map_or(&self.path, |(folder, _)| folder)
     }
 
     pub(crate) fn lab_link(&self, link: &str) -> String {
-        format!("{}#{link}", self.page)
+        format!("{}{}#{link}", self.path, self.query)
     }
 
     pub(crate) fn link(&self, target: &Target) -> String {
         match target {
             // This page has the story's link preview, and forwards to it.
             Target::Example(slug) => format!("{}/example/{slug}.html", self.folder()),
-            Target::TableRun(link) | Target::TableStory(link) => format!("{}#/view/{link}{TABLE_SUFFIX}", self.path()),
-            Target::Run(link) | Target::Story(link) => format!("{}#/view/{link}", self.path()),
+            Target::TableRun(link) | Target::TableStory(link) => format!("{}#/view/{link}{TABLE_SUFFIX}", self.path),
+            Target::Run(link) | Target::Story(link) => format!("{}#/view/{link}", self.path),
         }
     }
 
@@ -110,6 +116,13 @@ mod tests {
                 assert_eq!(Session::from_link(&address).map(|opened| opened.to_link()), Ok(link.clone()), "{address}");
             }
         }
+    }
+
+    #[test]
+    fn a_shared_address_has_nothing_of_the_student_or_their_assignment() {
+        let site = Site::new("https://example.org/?assignment=week-3&lab&student=S-4711&view=diagram#/course/a");
+        assert_eq!(site.lab_link("r3.x"), "https://example.org/?lab&view=diagram#r3.x");
+        assert_eq!(Site::new("https://example.org/?student=1").lab_link("r3.x"), "https://example.org/#r3.x");
     }
 
     #[test]

@@ -9,6 +9,7 @@ mod hints;
 mod library;
 mod names;
 mod overview;
+mod privacy;
 mod quorums;
 #[cfg(not(target_arch = "wasm32"))]
 mod rewording;

@@ -449,7 +449,8 @@ impl Front {
         let link = ctx.link();
         let exports = html! { <Save run={self.run.clone()} /> };
         if address::is_route(&self.fragment) {
-            let text = location().and_then(|location| location.href().ok()).unwrap_or_default();
+            let hash = location().and_then(|location| location.hash().ok()).unwrap_or_default();
+            let text = share::site().lab_link(hash.trim_start_matches('#'));
             return html! {
                 <div class="sharing">
                     <Field id="link" label="A link to this answer, without any pasted text" {text} />

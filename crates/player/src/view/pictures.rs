@@ -9,6 +9,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{File, ImageBitmap, ImageEncodeOptions, OffscreenCanvas, OffscreenCanvasRenderingContext2d};
 
 use crate::player::message::Upload;
+use crate::privacy::disk_files;
 
 /// A bigger picture is scaled down, so that the browser has room to keep the run.
 const BYTES_LIMIT: f64 = 1024.0 * 1024.0;
@@ -69,7 +70,9 @@ pub(super) async fn read(file: File) -> Result<Upload, String> {
 }
 
 async fn content(blob: &web_sys::Blob) -> Result<Content, JsValue> {
-    Ok(Content::new(&js_sys::Uint8Array::new(&JsFuture::from(blob.array_buffer()).await?).to_vec()))
+    let content = Content::new(&js_sys::Uint8Array::new(&JsFuture::from(blob.array_buffer()).await?).to_vec());
+    disk_files::remember(&content);
+    Ok(content)
 }
 
 async fn scaled(file: &File) -> Result<Content, JsValue> {

@@ -164,17 +164,34 @@ impl Session {
     }
 }
 
-/// A decoded link whose run has not been replayed yet.
-pub(super) struct UnpackedLink {
-    pub scenario: Arc<Scenario>,
-    pub seed: u64,
-    pub now: Time,
-    pub commands: Vec<PackedCommand>,
-    pub engine: RecordedBy,
+/// The same link, with other contents in its commands and another text for its scenario.
+///
+/// # Errors
+/// If the link can't be decoded.
+pub fn rewrite_link(
+    link: &str,
+    rewrite_content: impl Fn(&Content) -> Content,
+    rewrite_source: impl Fn(&str) -> String,
+) -> Result<String, LinkError> {
+    let DecodedLink { mut packed, engine } = DecodedLink::read(link)?;
+    if let PackedScenario::Text { source, .. } = &mut packed.scenario {
+        *source = rewrite_source(source).into();
+    }
+    for content in packed.commands.iter_mut().filter_map(|packed| packed.command.content_mut()) {
+        *content = rewrite_content(content);
+    }
+    let bytes = postcard::to_vec(&(packed, engine.unwrap_or_default())).map_err(|_| LinkError::Packing)?;
+    Ok(encode(&bytes))
 }
 
-impl UnpackedLink {
-    pub fn read(link: &str) -> Result<Self, LinkError> {
+struct DecodedLink {
+    packed: PackedLink,
+    /// Version 2 has none.
+    engine: Option<String>,
+}
+
+impl DecodedLink {
+    fn read(link: &str) -> Result<Self, LinkError> {
         if link.len() > LINK_LIMIT_CHARACTERS {
             return Err(LinkError::Limit(TOO_MANY_CHARACTERS));
         }
@@ -193,9 +210,22 @@ impl UnpackedLink {
             let (engine, rest) = postcard::take_from_bytes(rest).map_err(|_| LinkError::Packing)?;
             (Some(engine), rest)
         };
-        if !rest.is_empty() {
-            return Err(LinkError::Packing);
-        }
+        if rest.is_empty() { Ok(Self { packed, engine }) } else { Err(LinkError::Packing) }
+    }
+}
+
+/// A decoded link whose run has not been replayed yet.
+pub(super) struct UnpackedLink {
+    pub scenario: Arc<Scenario>,
+    pub seed: u64,
+    pub now: Time,
+    pub commands: Vec<PackedCommand>,
+    pub engine: RecordedBy,
+}
+
+impl UnpackedLink {
+    pub fn read(link: &str) -> Result<Self, LinkError> {
+        let DecodedLink { packed, engine } = DecodedLink::read(link)?;
         let scenario = packed.scenario.open()?;
         if packed.commands.len() > COMMANDS_LIMIT {
             return Err(LinkError::Limit(TOO_MANY_COMMANDS));

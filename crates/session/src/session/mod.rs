@@ -48,7 +48,7 @@ pub use events::{EventIter, EventList, Subject};
 pub use expectations::{ExpectationResult, Fulfilment};
 pub use history::{HistoryRecorder, JudgedHistory};
 pub use interpreter_timeout::InterpreterTimeouts;
-pub use link::{LINK_LIMIT_CHARACTERS, LinkError, STAND_IN_ABOVE_BYTES};
+pub use link::{LINK_LIMIT_CHARACTERS, LinkError, STAND_IN_ABOVE_BYTES, rewrite_link};
 pub use live_chaos::ChaosTally;
 pub(crate) use opening::Waits;
 pub use opening::{Doing, HEADLESS_TITLE, Opened, Opening, OpeningError};

@@ -222,7 +222,7 @@ impl Lab {
                 dialogs::share::draw(*page, *host, run, export::buttons::draw(*host, &act), &act)
             }
             Dialog::ScenarioFile(candidate) => dialogs::scenario_file::draw(candidate, &act),
-            Dialog::ShareComparison(address) => dialogs::share::comparison(address, &act),
+            Dialog::ShareComparison(shared) => dialogs::share::comparison(shared, &act),
             Dialog::Runs(list) => dialogs::open::draw(saved_runs::list::draw(list, &act), &act),
             Dialog::Preview(file) => html! { <Preview key="preview" file_preview={file.clone()} {act} /> },
             Dialog::Command => {

@@ -10,12 +10,14 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{Element, HtmlDialogElement};
 use yew::prelude::*;
 
+use super::consent::{Choice, Consent};
 use super::props::{Host, Page, Props};
 use crate::demo::snippet::{Site, Target};
 use crate::options::STORY_SERVERS_LIMIT;
+use crate::privacy::{private_files, redacted_link};
 use crate::view::copy_field::Field;
 
-fn site() -> Site {
+pub(in crate::view) fn site() -> Site {
     Site::new(&web_sys::window().and_then(|window| window.location().href().ok()).unwrap_or_default())
 }
 
@@ -41,12 +43,32 @@ fn handout_row(subject: &'static str, open: &Callback<()>) -> Html {
     html! { <div class="save-row"><p>{ subject }</p>{ Page::Handout.button(&open.reform(drop)) }</div> }
 }
 
+fn shared_link(session: &Session, choice: &Choice) -> Result<String, LinkError> {
+    redacted_link(&session.to_checked_link()?, &choice.withheld)
+}
+
 /// The fields for a run as it is.
-pub(super) fn of_run(props: &Props, demo_controls: Html) -> Html {
+pub(super) fn for_run(props: &Props, demo_controls: Html) -> Html {
+    let files = private_files(&[&props.run.session]);
+    let props = props.clone();
+    let draw = Callback::from(move |choice| run_fields(&props, choice, demo_controls.clone()));
+    html! { <Consent {files} {draw} /> }
+}
+
+/// The fields that share a run as a story with steps.
+pub(super) fn for_story(session: &Session, is_table: bool, props: &Props, demo_controls: Html) -> Html {
+    let files = private_files(&[session]);
+    let session = session.clone();
+    let props = props.clone();
+    let draw = Callback::from(move |choice| story_fields(&session, is_table, &props, choice, demo_controls.clone()));
+    html! { <Consent {files} {draw} /> }
+}
+
+fn run_fields(props: &Props, choice: Choice, demo_controls: Html) -> Html {
     let Props { run, host, exports, .. } = props;
     let session = &run.session;
     let host = *host;
-    let link = match session.to_checked_link() {
+    let link = match shared_link(session, &choice) {
         Ok(link) => link,
         Err(error) => return html! { <>{ no_link(&error) }{ exports.clone() }{ demo_controls }</> },
     };
@@ -69,6 +91,7 @@ pub(super) fn of_run(props: &Props, demo_controls: Html) -> Html {
     html! {
         <>
             <Field id="link" label="A link that replays this run" text={address} />
+            <>{ choice.checkboxes }</>
             if !big.is_empty() {
                 <p class="share-warning">{ format!("Large files don't fit into a link. It has a placeholder for {}.", list(&big, big.len(), "files")) }</p>
             }
@@ -84,9 +107,8 @@ pub(super) fn of_run(props: &Props, demo_controls: Html) -> Html {
     }
 }
 
-/// The fields that share a run as a story with steps.
-pub(super) fn of_story(session: &Session, is_table: bool, props: &Props, demo_controls: Html) -> Html {
-    let link = match session.to_checked_link() {
+fn story_fields(session: &Session, is_table: bool, props: &Props, choice: Choice, demo_controls: Html) -> Html {
+    let link = match shared_link(session, &choice) {
         Ok(link) => link,
         Err(error) => return html! { <>{ no_link(&error) }{ props.exports.clone() }{ demo_controls }</> },
     };
@@ -96,6 +118,7 @@ pub(super) fn of_story(session: &Session, is_table: bool, props: &Props, demo_co
     html! {
         <>
             <Field id="link" label="A link to your demo" text={address} />
+            <>{ choice.checkboxes }</>
             <>{ props.exports.clone() }</>
             if fits { { handout_row("A picture of each step of your demo", &props.open.reform(|()| Page::Handout)) } }
             { demo_controls }

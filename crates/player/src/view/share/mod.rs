@@ -1,5 +1,6 @@
 //! The dialogs in which a visitor captions, previews and shares a run. The front page and the lab both use them.
 
+mod consent;
 mod editor;
 mod links;
 mod others;
@@ -9,7 +10,9 @@ mod storage;
 
 use yew::prelude::*;
 
-pub use self::props::{Host, Page, Props, RunSnapshot};
+use self::consent::{Choice, Consent};
+pub(super) use self::links::site;
+pub use self::props::{Host, Page, Props, RunSnapshot, SharedComparison};
 pub use self::storage::{edited_steps, keep_undone};
 use super::copy_field::Field;
 
@@ -17,7 +20,7 @@ use super::copy_field::Field;
 pub fn draw(props: Props) -> Html {
     let key = props.page.title();
     let content = match props.page {
-        _ if props.host == Host::Exercise => links::of_run(&props, Html::default()),
+        _ if props.host == Host::Exercise => links::for_run(&props, Html::default()),
         Page::Caption | Page::Steps => html! { <editor::Editor {key} ..props /> },
         Page::Preview | Page::Share | Page::Handout => html! { <output::Output {key} ..props /> },
     };
@@ -25,13 +28,18 @@ pub fn draw(props: Props) -> Html {
 }
 
 /// The content of the Share dialog for two runs side by side.
-pub fn comparison(address: String) -> Html {
-    html! {
-        <div class="sharing">
-            <Field id="link" label="A link to this comparison" text={address} />
-            if links::is_local() {
-                <p class="share-note">{ "This site runs on your computer, so this address works only here." }</p>
-            }
-        </div>
-    }
+#[must_use]
+pub fn comparison(SharedComparison { files, fragment }: SharedComparison) -> Html {
+    let draw = move |Choice { withheld, checkboxes }| {
+        html! {
+            <div class="sharing">
+                <Field id="link" label="A link to this comparison" text={site().lab_link(&fragment.emit(withheld))} />
+                <>{ checkboxes }</>
+                if links::is_local() {
+                    <p class="share-note">{ "This site runs on your computer, so this address works only here." }</p>
+                }
+            </div>
+        }
+    };
+    html! { <Consent {files} draw={Callback::from(draw)} /> }
 }

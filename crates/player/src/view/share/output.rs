@@ -177,11 +177,11 @@ impl Output {
     fn links(&self, props: &Props, demo_controls: Html) -> Html {
         match self.story() {
             Some(story) if self.wants_steps => {
-                html! { <key="links">{ replaced_contents(story) }{ links::of_story(&story.session, self.is_table == Some(true), props, demo_controls) }</> }
+                html! { <key="links">{ replaced_contents(story) }{ links::for_story(&story.session, self.is_table == Some(true), props, demo_controls) }</> }
             }
             // A link that was copied now would lack the steps.
             None if self.result.is_none() && self.steps > self.left_out => demo_controls,
-            _ => html! { <key="links"><></>{ links::of_run(props, demo_controls) }</> },
+            _ => html! { <key="links"><></>{ links::for_run(props, demo_controls) }</> },
         }
     }
 

@@ -7,6 +7,8 @@ use replicarium_engine::sim::Time;
 use replicarium_session::Session;
 use yew::prelude::*;
 
+use crate::privacy::PrivateFile;
+
 /// One of the dialogs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Page {
@@ -95,8 +97,17 @@ impl fmt::Debug for RunSnapshot {
     }
 }
 
+/// Two runs side by side.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SharedComparison {
+    /// The private files of both runs.
+    pub files: Vec<PrivateFile>,
+    /// Its address's fragment, without the contents of these files.
+    pub fragment: Callback<Vec<PrivateFile>, String>,
+}
+
 /// The properties of a share dialog.
-#[derive(Debug, PartialEq, Properties)]
+#[derive(Clone, Debug, PartialEq, Properties)]
 pub struct Props {
     /// Which dialog it is.
     pub page: Page,

@@ -1,0 +1,56 @@
+//! The checkboxes with which the user lets private files into a link.
+
+use replicarium_stage::words::short_name;
+use yew::prelude::*;
+
+use crate::privacy::{PrivateFile, Reason};
+
+/// What the user has chosen so far.
+pub(super) struct Choice {
+    pub(super) withheld: Vec<PrivateFile>,
+    pub(super) checkboxes: Html,
+}
+
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) files: Vec<PrivateFile>,
+    /// Draws the links, with the checkboxes among them.
+    pub(super) draw: Callback<Choice, Html>,
+}
+
+/// Every file is withheld again when the dialog opens.
+#[component]
+pub(super) fn Consent(Props { files, draw }: &Props) -> Html {
+    let included = use_state(Vec::<PrivateFile>::new);
+    let checkbox = |file: &PrivateFile| {
+        let checked = included.contains(file);
+        let mut toggled = included.to_vec();
+        if checked {
+            toggled.retain(|other| other != file);
+        } else {
+            toggled.push(file.clone());
+        }
+        let setter = included.setter();
+        let name = short_name(&file.name);
+        let label = match file.reason {
+            Reason::FromDisk => format!("Include {name} from your computer"),
+            Reason::Deleted => format!("Include the deleted {name}"),
+        };
+        html! {
+            <label class="demo-switch">
+                <input type="checkbox" {checked} data-testid="share-include" onchange={move |_| setter.set(toggled.clone())} />
+                <span>{ label }</span>
+            </label>
+        }
+    };
+    let checkboxes = html! {
+        if !files.is_empty() {
+            <div class="share-private" role="group" aria-label="Private files">
+                <p class="share-note">{ "Anyone with the link can read what it holds, so it has filler in place of these files." }</p>
+                { files.iter().map(checkbox).collect::<Html>() }
+            </div>
+        }
+    };
+    let withheld = files.iter().filter(|file| !included.contains(file)).cloned().collect();
+    draw.emit(Choice { withheld, checkboxes })
+}
