@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use super::Write;
-use crate::replication::{Copy, Epoch, Files, Position, Stored, Update, WriteId};
+use crate::replication::{Copy, Epoch, FileMap, Position, Stored, Update, WriteId};
 use crate::sim::{Durable, FileId};
 
 /// A sequence of updates, numbered from 1, and the files that result from them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log {
     updates: Vec<Arc<Update>>,
-    files: Files,
+    files: FileMap,
 }
 
 impl Log {
@@ -58,7 +58,7 @@ impl Log {
         &self.updates
     }
 
-    pub(super) fn files(&self) -> &Files {
+    pub(super) fn files(&self) -> &FileMap {
         &self.files
     }
 
@@ -79,7 +79,7 @@ impl Log {
     }
 
     pub(super) fn size_bytes(&self) -> u64 {
-        self.files.values().map(Copy::size_bytes).sum()
+        self.files.size_bytes()
     }
 
     /// Discards the updates from this number on.
@@ -124,7 +124,7 @@ impl Record {
 }
 
 impl Stored for Disk {
-    fn files(&self) -> Option<&Files> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.log.files)
     }
 

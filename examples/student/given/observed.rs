@@ -2,11 +2,11 @@
 
 use super::member::Member;
 use super::{Listed, Message};
-use crate::replication::{Files, Observed, Position, Rank};
+use crate::replication::{FileMap, Observed, Position, Rank};
 use crate::sim::Time;
 
 impl<S: Listed> Observed for Member<S> {
-    fn files(&self) -> Option<&Files> {
+    fn files(&self) -> Option<&FileMap> {
         Some(self.server.log().files())
     }
 

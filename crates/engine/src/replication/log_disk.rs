@@ -43,8 +43,8 @@ impl LogRecord {
 }
 
 impl Stored for LogDisk {
-    fn file_map(&self) -> Option<&FileMap> {
-        Some(self.store.file_map())
+    fn files(&self) -> Option<&FileMap> {
+        Some(self.store.files())
     }
 
     fn rot(&mut self, file: FileId, bit: u64) -> bool {
@@ -52,7 +52,7 @@ impl Stored for LogDisk {
     }
 
     fn logged_copy(&self, file: FileId) -> Option<Copy> {
-        self.store.find(self.store.file_map().get(&file)?.write).map(|update| update.copy())
+        self.store.find(self.store.files().get(&file)?.write).map(|update| update.copy())
     }
 
     fn log_end(&self) -> Option<Position> {

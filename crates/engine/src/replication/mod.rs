@@ -70,7 +70,6 @@ pub use description::{Description, Inquiry, Layout, Quorums, Roles, Wait};
 pub use detector::{Detector, HeartbeatHistory};
 pub use edit::Edit;
 pub use file_map::FileMap;
-pub(crate) use file_map::FilesRef;
 pub use group::GroupSpec;
 pub use held::{Held, intact_shards};
 pub use interpreter::{Interpreter, has_interpreter, set_interpreter};
@@ -112,6 +111,6 @@ pub use status::GroupStatus;
 pub use store::{Snapshot, Store};
 pub use stored::Stored;
 pub use timing::Timing;
-pub use update::{Change, Copy, Epoch, Files, Position, Revision, Revisions, Update, Version, WriteId};
+pub use update::{Change, Copy, Epoch, Position, Revision, Revisions, Update, Version, WriteId};
 
 pub use crate::text::counted;

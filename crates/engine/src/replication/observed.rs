@@ -2,9 +2,7 @@
 
 use core::ops::Range;
 
-use super::{
-    ConsensusLog, ConsensusState, Epoch, FileMap, Files, FilesRef, Inquiry, Position, Protocol, Version, Wait,
-};
+use super::{ConsensusLog, ConsensusState, Epoch, FileMap, Inquiry, Position, Protocol, Version, Wait};
 use crate::sim::{FileId, NodeId, ServerId, Time};
 
 /// A value with its version vector, which has a counter for each site or client that has written.
@@ -59,24 +57,14 @@ pub struct Station {
 
 /// The state of a running server that observers can see. Servers and clients have no access to it.
 pub trait Observed: Protocol {
-    /// The files in memory, if it keeps them in a [`FileMap`].
-    fn file_map(&self) -> Option<&FileMap> {
+    /// The files in memory, if it keeps any.
+    fn files(&self) -> Option<&FileMap> {
         None
     }
 
-    /// The files that readers see here, if it keeps them in a [`FileMap`].
-    fn file_map_shown(&self) -> Option<&FileMap> {
-        self.file_map()
-    }
-
-    /// The files in memory. A protocol implements either this or [`Observed::file_map`].
-    fn files(&self) -> Option<&Files> {
-        self.file_map().map(FileMap::as_files)
-    }
-
     /// The files that readers see here.
-    fn files_shown(&self) -> Option<&Files> {
-        self.file_map_shown().map(FileMap::as_files).or_else(|| self.files())
+    fn files_shown(&self) -> Option<&FileMap> {
+        self.files()
     }
 
     /// The end of the log in memory, if the protocol has one.
@@ -212,7 +200,7 @@ pub trait Observed: Protocol {
 
     /// The total size of the files here, including unsynced writes and queued requests.
     fn held_bytes(&self) -> u64 {
-        FilesRef::new(self.file_map(), || self.files()).map_or(0, FilesRef::size_bytes)
+        self.files().map_or(0, FileMap::size_bytes)
     }
 
     /// What [`Observed::held_bytes`] would be after a message, or `None` if it has no effect. The member may not exist

@@ -100,7 +100,7 @@ pub(super) trait RotRepair: Protocol {
     fn keep_intact_copies(&self, snapshot: &mut Snapshot) {
         for (file, own) in self.latest_files().iter().filter(|(_, own)| own.is_sound()) {
             if snapshot.files.get(file).is_some_and(|copy| copy.write == own.write && !self.passes_check(copy)) {
-                Arc::make_mut(&mut snapshot.files).insert(*file, own.clone());
+                snapshot.files.insert(*file, own.clone());
             }
         }
     }

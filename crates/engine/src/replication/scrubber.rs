@@ -2,7 +2,7 @@
 
 use core::ops::Bound;
 
-use super::{ControlPolicy, FileMap, Files};
+use super::{ControlPolicy, FileMap};
 use crate::sim::{FileId, Span};
 
 /// The progress of a server's scrub.
@@ -28,28 +28,14 @@ impl Scrubber {
     }
 
     /// Checks the next copy in turn. Returns its file if its checksum is wrong.
-    pub fn check_next(&mut self, files: &Files) -> Option<FileId> {
+    pub fn check_next(&mut self, files: &FileMap) -> Option<FileId> {
         self.next_file(files).filter(|file| files.get(file).is_some_and(|copy| !copy.is_sound()))
     }
 
     /// The next file to check.
-    pub fn next_file(&mut self, files: &Files) -> Option<FileId> {
-        self.advance(|start| files.range((start, Bound::Unbounded)).next().map(|(file, _)| *file))
-    }
-
-    /// [`Self::check_next`] for a [`FileMap`].
-    pub fn check_next_in(&mut self, files: &FileMap) -> Option<FileId> {
-        self.next_file_in(files).filter(|file| files.get(file).is_some_and(|copy| !copy.is_sound()))
-    }
-
-    /// [`Self::next_file`] for a [`FileMap`].
-    pub fn next_file_in(&mut self, files: &FileMap) -> Option<FileId> {
-        self.advance(|start| files.first_after(start))
-    }
-
-    fn advance(&mut self, first_after: impl Fn(Bound<FileId>) -> Option<FileId>) -> Option<FileId> {
-        let next = self.last.and_then(|last| first_after(Bound::Excluded(last)));
-        let file = next.or_else(|| first_after(Bound::Unbounded))?;
+    pub fn next_file(&mut self, files: &FileMap) -> Option<FileId> {
+        let next = self.last.and_then(|last| files.first_after(Bound::Excluded(last)));
+        let file = next.or_else(|| files.first_after(Bound::Unbounded))?;
         self.last = Some(file);
         Some(file)
     }

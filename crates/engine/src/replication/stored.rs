@@ -1,23 +1,18 @@
 //! The contents of a disk that observers can see. Servers and clients have no access to this view.
 
-use super::{ConsensusLog, Epoch, FileMap, Files, FilesRef, Held, Position, Version, VersionVector};
+use super::{ConsensusLog, Epoch, FileMap, Held, Position, Version, VersionVector};
 use crate::sim::{Durable, FileId, ServerId};
 
 /// What a protocol has on a disk.
 pub trait Stored: Durable {
-    /// The files, if it keeps them in a [`FileMap`].
-    fn file_map(&self) -> Option<&FileMap> {
+    /// The files, if it keeps any.
+    fn files(&self) -> Option<&FileMap> {
         None
-    }
-
-    /// The files. A protocol implements either this or [`Stored::file_map`].
-    fn files(&self) -> Option<&Files> {
-        self.file_map().map(FileMap::as_files)
     }
 
     /// What there is of a file, if that is not one whole copy.
     fn held(&self, file: FileId) -> Held<'_> {
-        Held::Copy(FilesRef::new(self.file_map(), || self.files()).and_then(|files| files.get(file)))
+        Held::Copy(self.files().and_then(|files| files.get(&file)))
     }
 
     /// What the writer of a stored version had seen, if the protocol keeps that.

@@ -249,6 +249,3 @@ impl Copy {
         self.content.as_ref().is_none_or(Content::is_sound)
     }
 }
-
-/// The files on one server.
-pub type Files = BTreeMap<FileId, Copy>;

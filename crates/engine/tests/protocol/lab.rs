@@ -174,7 +174,7 @@ pub fn update(place: Position) -> Arc<Update> {
 /// A snapshot at a position, with one file whose version is the index.
 pub fn snapshot(place: Position) -> Snapshot {
     let files = [(FILE, update(place).copy())].into_iter().collect();
-    Snapshot { position: place, files: Arc::new(files), writes: Arc::default() }
+    Snapshot { position: place, files, writes: Arc::default() }
 }
 
 /// A disk whose log begins after this position.

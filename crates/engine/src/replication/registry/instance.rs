@@ -5,8 +5,8 @@ use core::ops::Range;
 use super::member::Member;
 use super::{Input, InstanceEffect, PeerMessage, Policy, Step};
 use crate::replication::{
-    ConsensusLog, ConsensusState, Copy, Epoch, Files, FilesRef, Held, Incarnation, Inquiry, Observed, Position,
-    Protocol, Rank, Station, Version, VersionVector, VersionedCopy, Wait, Waiting,
+    ConsensusLog, ConsensusState, Copy, Epoch, FileMap, Held, Incarnation, Inquiry, Observed, Position, Protocol, Rank,
+    Station, Version, VersionVector, VersionedCopy, Wait, Waiting,
 };
 use crate::sim::{FileId, ServerId, Time};
 
@@ -204,19 +204,14 @@ impl Instance {
 
     /// The files in memory while it runs, otherwise those on its disk.
     #[must_use]
-    pub fn files(&self) -> Option<&Files> {
-        self.copies().map(FilesRef::as_files)
-    }
-
-    /// Like [`Self::files`], without the cost of a plain map.
-    pub(crate) fn copies(&self) -> Option<FilesRef<'_>> {
+    pub fn files(&self) -> Option<&FileMap> {
         with_member!(self, member => member.files())
     }
 
     /// The copy that readers see here, while it runs.
     #[must_use]
     pub fn copy_shown(&self, file: FileId) -> Option<&Copy> {
-        with_member!(self, member => member.files_shown())?.get(file)
+        with_member!(self, member => member.files_shown())?.get(&file)
     }
 
     /// The end of the log on the disk, if the protocol has one.

@@ -4,7 +4,7 @@ use super::types::Registered;
 use super::{Input, InstanceEffect, Policy};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{
-    ConsensusLog, Effect, Epoch, FilesRef, Held, Identity, Incarnation, Out, Position, Stored as _, Version,
+    ConsensusLog, Effect, Epoch, FileMap, Held, Identity, Incarnation, Out, Position, Stored as _, Version,
     VersionVector,
 };
 use crate::sim::{Durable as _, FileId, ServerId, Time, Volume};
@@ -190,9 +190,8 @@ impl<P: Registered> Member<P> {
         P::IS_MANAGED && P::KEEPS_FILES
     }
 
-    pub(super) fn files_on_disk(&self) -> Option<FilesRef<'_>> {
-        let disk = self.volume.durable();
-        FilesRef::new(disk.file_map(), || disk.files())
+    pub(super) fn files_on_disk(&self) -> Option<&FileMap> {
+        self.volume.durable().files()
     }
 
     pub fn held_on_disk(&self, file: FileId) -> Held<'_> {
@@ -219,14 +218,13 @@ impl<P: Registered> Member<P> {
         self.volume.durable().vector(file, version)
     }
 
-    pub(super) fn files(&self) -> Option<FilesRef<'_>> {
+    pub(super) fn files(&self) -> Option<&FileMap> {
         let Some(state) = &self.state else { return self.files_on_disk() };
-        FilesRef::new(state.file_map(), || state.files())
+        state.files()
     }
 
-    pub(super) fn files_shown(&self) -> Option<FilesRef<'_>> {
-        let state = self.state.as_ref()?;
-        FilesRef::new(state.file_map_shown(), || state.files_shown())
+    pub(super) fn files_shown(&self) -> Option<&FileMap> {
+        self.state.as_ref()?.files_shown()
     }
 
     pub fn log_end_on_disk(&self) -> Option<Position> {

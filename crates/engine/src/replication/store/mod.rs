@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::mutation::{Mutation, broken};
-use super::{Copy, Epoch, FileMap, Files, Position, Update, Version, WriteId};
+use super::{Copy, Epoch, FileMap, Position, Update, Version, WriteId};
 use crate::sim::FileId;
 
 /// All files at one position in the log.
@@ -13,7 +13,7 @@ pub struct Snapshot {
     /// The position of its last update.
     pub position: Position,
     /// The files.
-    pub files: Arc<Files>,
+    pub files: FileMap,
     /// Its last 64 writes (`WRITES_REMEMBERED`) with their versions, oldest first. They are used to recognize retries.
     pub writes: Arc<VecDeque<(WriteId, Version)>>,
 }
@@ -27,21 +27,7 @@ impl Snapshot {
     /// The bytes that the files take.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
-        self.files.values().map(Copy::size_bytes).sum()
-    }
-}
-
-/// A mutable [`Snapshot`] of the updates that have left the log.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Base {
-    pub position: Position,
-    pub files: FileMap,
-    pub writes: Arc<VecDeque<(WriteId, Version)>>,
-}
-
-impl From<Snapshot> for Base {
-    fn from(Snapshot { position, files, writes }: Snapshot) -> Self {
-        Self { position, files: FileMap::from(&*files), writes }
+        self.files.size_bytes()
     }
 }
 
@@ -60,7 +46,7 @@ fn remember(writes: &mut VecDeque<(WriteId, Version)>, update: &Update) {
 /// The log keeps a limited number of updates; older ones are folded into the base.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Store {
-    base: Base,
+    base: Snapshot,
     log: VecDeque<Arc<Update>>,
     files: FileMap,
     /// An upper bound on the write ids in the log. Most requests are new, and this shows it without a search.
@@ -82,14 +68,8 @@ impl Store {
 
     /// The files after the last update.
     #[must_use]
-    pub fn file_map(&self) -> &FileMap {
+    pub fn files(&self) -> &FileMap {
         &self.files
-    }
-
-    /// The files as a plain map. The first call after a change copies all files.
-    #[must_use]
-    pub fn files(&self) -> &Files {
-        self.files.as_files()
     }
 
     /// All files at the end of the log.
@@ -99,7 +79,7 @@ impl Store {
         for update in &self.log {
             remember(&mut writes, update);
         }
-        Snapshot { position: self.last(), files: Arc::new(self.files.to_files()), writes: Arc::new(writes) }
+        Snapshot { position: self.last(), files: self.files.clone(), writes: Arc::new(writes) }
     }
 
     /// All files as they were after the update at `index`, if the log reaches back so far.
@@ -116,7 +96,7 @@ impl Store {
             remember(&mut writes, update);
         }
         keep_damage(&mut files, &self.files);
-        Some(Snapshot { position, files: Arc::new(files.to_files()), writes: Arc::new(writes) })
+        Some(Snapshot { position, files, writes: Arc::new(writes) })
     }
 
     /// The copy of a file as it was after the update at `index`, corrupt if the one here is.

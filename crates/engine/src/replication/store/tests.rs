@@ -44,14 +44,14 @@ fn a_corrupt_copy_stays_corrupt_when_another_update_is_truncated() {
 #[test]
 fn rot_is_shown_only_in_the_copy_that_has_it() {
     let mut store = store(&[(1, 1)], 64);
-    let mut shown = store.file_map().clone();
+    let mut shown = store.files().clone();
     store.append(update(1, 2), 64);
     store.rot_shown(&mut shown, FileId(0), 5);
-    assert!(shown.as_files()[&FileId(0)].is_sound() && !store.files()[&FileId(0)].is_sound());
+    assert!(shown[&FileId(0)].is_sound() && !store.files()[&FileId(0)].is_sound());
     store.truncate(2);
-    shown.clone_from(store.file_map());
+    shown.clone_from(store.files());
     store.rot_shown(&mut shown, FileId(0), 5);
-    assert!(!shown.as_files()[&FileId(0)].is_sound() && !store.files()[&FileId(0)].is_sound());
+    assert!(!shown[&FileId(0)].is_sound() && !store.files()[&FileId(0)].is_sound());
 }
 
 #[test]
@@ -137,22 +137,19 @@ fn a_corrupt_copy_repairs_nothing() {
     let mut other = store(&[(1, 1)], 64);
     assert!(own.rot(FileId(0), 5) && other.rot(FileId(0), 6));
     let before = own.clone();
-    let mut shown = own.file_map().clone();
+    let mut shown = own.files().clone();
     assert!(!repair_copy(&mut own, &mut shown, FileId(0), &other.files()[&FileId(0)]));
-    assert_eq!((&own, &shown), (&before, before.file_map()));
+    assert_eq!((&own, &shown), (&before, before.files()));
 }
 
 #[test]
 fn a_repair_leaves_the_earlier_version_that_readers_still_see() {
     let mut store = store(&[(1, 1)], 64);
-    let mut shown = store.file_map().clone();
+    let mut shown = store.files().clone();
     store.append(update(1, 2), 64);
     assert!(store.rot(FileId(0), 5));
     assert!(repair_copy(&mut store, &mut shown, FileId(0), &update(1, 2).copy()));
-    assert_eq!(
-        (&store.files()[&FileId(0)], &shown.as_files()[&FileId(0)]),
-        (&update(1, 2).copy(), &update(1, 1).copy())
-    );
+    assert_eq!((&store.files()[&FileId(0)], &shown[&FileId(0)]), (&update(1, 2).copy(), &update(1, 1).copy()));
 }
 
 #[test]

@@ -130,9 +130,9 @@ impl Assessor<'_> {
         let primary = self.cluster.current_primary(group);
         let primary_id = primary.map(|(id, _)| id);
         self.count_memory(file, group, primary_id, &mut holdings);
-        let held = primary.map(|(id, instance)| (id, instance.copies().and_then(|files| files.get(file))));
+        let held = primary.map(|(id, instance)| (id, instance.files().and_then(|files| files.get(&file))));
         let is_corrupt = |id: &ServerId| {
-            let copy = self.cluster.servers.instance(*id, group).and_then(|instance| instance.copies()?.get(file));
+            let copy = self.cluster.servers.instance(*id, group).and_then(|instance| instance.files()?.get(&file));
             [copy, self.cluster.copy_shown(*id, group, file)]
                 .into_iter()
                 .flatten()

@@ -14,7 +14,7 @@ impl ClusterState {
     }
 
     pub fn copy_in_memory(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
-        self.servers.instance(server, group).filter(|instance| instance.is_started())?.copies()?.get(file)
+        self.servers.instance(server, group).filter(|instance| instance.is_started())?.files()?.get(&file)
     }
 
     pub fn copy_shown(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {

@@ -2,7 +2,7 @@
 
 use super::Planner;
 use crate::event::MAIN_GROUP;
-use crate::replication::{Change, FilesRef, GroupPlacement, GroupSpec, GroupStatus, Instance};
+use crate::replication::{Change, FileMap, GroupPlacement, GroupSpec, GroupStatus, Instance};
 use crate::sim::{FileId, GroupId, ServerId, Time};
 use crate::world::command::Placement;
 use crate::world::command::error::CommandError;
@@ -268,11 +268,8 @@ impl Planner<'_> {
 
     /// Whether a former member has the last copy of one of a group's files, and no primary has gone on without it.
     pub fn must_keep(&self, server: ServerId, group: GroupId) -> bool {
-        let files = self.cluster.servers.instance(server, group).and_then(Instance::copies);
+        let files = self.cluster.servers.instance(server, group).and_then(Instance::files);
         self.cluster.current_primary(group).is_none()
-            && files
-                .into_iter()
-                .flat_map(FilesRef::iter)
-                .any(|(file, _)| self.assessor.needs_disk(*file, group, server))
+            && files.into_iter().flat_map(FileMap::iter).any(|(file, _)| self.assessor.needs_disk(*file, group, server))
     }
 }

@@ -130,7 +130,7 @@ impl World {
             .servers
             .iter()
             .flat_map(|(_, server)| server.instances())
-            .filter_map(|(_, one)| one.copies()?.get(file));
+            .filter_map(|(_, one)| one.files()?.get(&file));
         let size_bytes = copies.map(Copy::size_bytes).fold(self.requests.quorums().get(file).size_bytes, u64::max)
             + edit.size_bytes();
         if size_bytes > FILE_SIZE_LIMIT_BYTES {

@@ -10,7 +10,7 @@ use super::types::{
 use crate::client::Outcome;
 use crate::event::{MAIN_GROUP, MessageKind};
 use crate::replication::{
-    ConsensusRole, Contract, Coordinator, Copy, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _,
+    ConsensusRole, Contract, Coordinator, Copy, Epoch, FileMap, GroupSpec, Held, Instance, Packet, Payload as _,
     Property, ProtocolKind,
 };
 use crate::sim::{Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
@@ -116,7 +116,7 @@ impl Viewer<'_> {
     /// The instance of the only group whose files the server stores. If it stores none, and no other managed group has
     /// files, the instance of the group of all servers.
     fn shown_instance<'a>(&self, server: &'a Server) -> Option<&'a Instance> {
-        let keeps_files = |instance: &Instance| instance.copies().is_some_and(|files| !files.is_empty());
+        let keeps_files = |instance: &Instance| instance.files().is_some_and(|files| !files.is_empty());
         let mut keeping = server.instances().filter(|(_, instance)| instance.rank().is_some() && keeps_files(instance));
         let is_elsewhere = |(group, spec): (GroupId, &GroupSpec)| {
             group != MAIN_GROUP && spec.protocol.keeps_files() && spec.protocol.is_managed()
@@ -133,7 +133,7 @@ impl Viewer<'_> {
         for (group, instance) in server.instances() {
             let is_primary = instance.rank().is_some_and(|rank| rank.is_primary);
             let is_in_chain = instance.station().is_some();
-            for (file, copy) in instance.copies().into_iter().flat_map(FilesRef::iter) {
+            for (file, copy) in instance.files().into_iter().flat_map(FileMap::iter) {
                 let Some(content) = copy.content.clone() else { continue };
                 let on_disk = instance.copy_on_disk(*file);
                 views.push(CopyView {

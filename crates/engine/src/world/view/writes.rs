@@ -17,7 +17,7 @@ impl Viewer<'_> {
         let is_it = |copy: &Copy| (copy.write.operation == write || follows(copy)) && !copy.is_corrupt();
         group.and_then(|group| self.cluster.servers.instance(server, group)).is_some_and(|instance| {
             instance.held_on_disk(file).all().iter().any(is_it)
-                || instance.copies().and_then(|copies| copies.get(file)).is_some_and(is_it)
+                || instance.files().and_then(|copies| copies.get(&file)).is_some_and(is_it)
         })
     }
 

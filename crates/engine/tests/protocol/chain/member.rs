@@ -260,7 +260,7 @@ fn an_intact_copy_survives_a_corrupt_full_copy() {
         let mut member = Member::started(S2, &disk(place(1, 5)), |identity| identity.control.checksums = checksums);
         let own = member.state.files().expect("it has files")[&FILE].clone();
         let mut snapshot = corrupt();
-        Arc::make_mut(&mut snapshot.files).get_mut(&FILE).expect("it is there").write = own.write;
+        snapshot.files.get_mut(&FILE).expect("it is there").write = own.write;
         let epoch = EPOCH;
         let route = route(1, &[S1, S2], None);
         let membership = 1;

@@ -124,7 +124,7 @@ impl Chain {
             let was_settled = from_index <= self.settled_index;
             self.settled_index = self.settled_index.min(from_index - 1);
             if was_settled || !self.shows_settled {
-                self.visible = self.store.file_map().clone();
+                self.visible = self.store.files().clone();
             } else {
                 self.show_restored_copies();
             }
@@ -145,7 +145,7 @@ impl Chain {
 
     /// A copy that truncation restored from the log is intact, so it replaces a corrupt visible copy.
     fn show_restored_copies(&mut self) {
-        for (file, copy) in self.store.file_map().iter() {
+        for (file, copy) in self.store.files().iter() {
             if self.visible.get(file).is_some_and(|shown| shown.write == copy.write && shown != copy) {
                 self.visible.insert(*file, copy.clone());
             }
@@ -218,7 +218,7 @@ impl Chain {
             let snapshot = self.store.snapshot_at(self.settled_index);
             self.shows_settled = snapshot.is_some();
             if let Some(snapshot) = snapshot {
-                self.visible = snapshot.files.as_ref().into();
+                self.visible = snapshot.files.clone();
             }
         }
         let settled = self.settled_index;
@@ -316,7 +316,7 @@ impl Chain {
             self.copied_index = position.index;
             self.settled_index = 0;
             self.shows_settled = false;
-            self.visible = self.store.file_map().clone();
+            self.visible = self.store.files().clone();
             self.write(LogRecord::Install(snapshot), out);
             self.after_sync(now, Deferred::Copied(position.index), out);
         }

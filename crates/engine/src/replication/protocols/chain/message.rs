@@ -165,7 +165,7 @@ impl Payload for Message {
     fn size_bytes(&self) -> u64 {
         match self {
             Self::Pass { updates, .. } => updates.iter().map(|passed| passed.update.size_bytes()).sum(),
-            Self::FullCopy { snapshot, .. } => snapshot.files.values().map(Copy::size_bytes).sum(),
+            Self::FullCopy { snapshot, .. } => snapshot.size_bytes(),
             Self::GoodCopy { copy, .. } => copy.size_bytes(),
             Self::ForHead { message, .. } => message.size_bytes(),
             Self::Ack { .. }

@@ -281,7 +281,7 @@ impl Protocol for Chain {
             copied_index: 0,
             route: Arc::default(),
             settled_index: 0,
-            visible: disk.store.file_map().clone(),
+            visible: disk.store.files().clone(),
             shows_settled: false,
             clients: BTreeMap::new(),
             queries: Vec::new(),

@@ -7,11 +7,11 @@ use crate::replication::{Copy, FileMap, Inquiry, Observed, Position, Rank, Stati
 use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for Chain {
-    fn file_map(&self) -> Option<&FileMap> {
-        Some(self.store.file_map())
+    fn files(&self) -> Option<&FileMap> {
+        Some(self.store.files())
     }
 
-    fn file_map_shown(&self) -> Option<&FileMap> {
+    fn files_shown(&self) -> Option<&FileMap> {
         Some(&self.visible)
     }
 

@@ -28,7 +28,7 @@ impl Chain {
 
     /// Checks the next copy in turn.
     pub(super) fn scrub_next(&mut self, out: &mut ChainOut) {
-        if let Some(file) = self.scrubber.check_next_in(self.store.file_map()) {
+        if let Some(file) = self.scrubber.check_next(self.store.files()) {
             self.on_rot_found(file, out);
         }
     }
@@ -53,11 +53,11 @@ impl RotRepair for Chain {
     }
 
     fn latest_files(&self) -> &FileMap {
-        self.store.file_map()
+        self.store.files()
     }
 
     fn logged_copy(&self, file: FileId) -> Option<Copy> {
-        self.store.find(self.store.file_map().get(&file)?.write).map(|update| update.copy())
+        self.store.find(self.store.files().get(&file)?.write).map(|update| update.copy())
     }
 
     fn fetch_good_copy(&self, file: FileId, out: &mut ChainOut) {

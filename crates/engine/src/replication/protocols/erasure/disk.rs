@@ -49,7 +49,7 @@ impl Durable for ShardStore {
 }
 
 impl Stored for ShardStore {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.committed)
     }
 

@@ -325,7 +325,7 @@ impl Protocol for Erasure {
 }
 
 impl Observed for Erasure {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.store.committed)
     }
 

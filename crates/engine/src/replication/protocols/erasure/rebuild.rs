@@ -61,7 +61,7 @@ impl Erasure {
     pub(super) fn scrub(&mut self, out: &mut Out<Self>) {
         let Some(after) = self.scrubber.go_on(&self.control) else { return };
         out.set_timer(after, Timer::Scrub);
-        if let Some(file) = self.scrubber.next_file_in(&self.store.committed) {
+        if let Some(file) = self.scrubber.next_file(&self.store.committed) {
             self.check_for_rot(file, out);
         }
     }

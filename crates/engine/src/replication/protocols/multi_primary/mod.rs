@@ -214,7 +214,7 @@ impl Protocol for MultiPrimary {
             Timer::Scrub => {
                 let Some(after) = self.scrubber.go_on(&self.control) else { return };
                 out.set_timer(after, Timer::Scrub);
-                if let Some(file) = self.scrubber.next_file_in(&self.replica.newest) {
+                if let Some(file) = self.scrubber.next_file(&self.replica.newest) {
                     self.check_for_rot(file, out);
                 }
             }
@@ -246,7 +246,7 @@ impl MultiPrimary {
 }
 
 impl Observed for MultiPrimary {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.replica.newest)
     }
 

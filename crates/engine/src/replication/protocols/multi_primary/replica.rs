@@ -154,7 +154,7 @@ impl Durable for Replica {
 }
 
 impl Stored for Replica {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.newest)
     }
 

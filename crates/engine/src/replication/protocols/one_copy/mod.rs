@@ -8,9 +8,9 @@ use core::convert::Infallible;
 use std::collections::VecDeque;
 
 use crate::replication::{
-    AckTerms, Answer, Change, ControlPolicy, Copy, Description, FileMap, Files, Identity, Keeps, NoFact, Note,
-    Observed, Out, Position, Promises, Property, Protocol, ReadsAnywhere, ReadsForward, Redundancy, Request, Scrubber,
-    Stored, Update, Version, WriteId,
+    AckTerms, Answer, Change, ControlPolicy, Description, FileMap, Identity, Keeps, NoFact, Note, Observed, Out,
+    Position, Promises, Property, Protocol, ReadsAnywhere, ReadsForward, Redundancy, Request, Scrubber, Stored, Update,
+    Version, WriteId,
 };
 use crate::sim::{Durable, FileId, NodeId, OperationId, ServerId, Time};
 
@@ -22,7 +22,7 @@ pub struct Scrub;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OneCopyDisk {
     /// The files.
-    pub files: Files,
+    pub files: FileMap,
     /// The last writes with their versions, oldest first. They are used to recognize retries.
     recent: VecDeque<(WriteId, Version)>,
 }
@@ -37,15 +37,8 @@ fn remember(recent: &mut VecDeque<(WriteId, Version)>, update: &Update) {
     }
 }
 
-impl OneCopyDisk {
-    /// [`Stored::rot`], for callers that don't import the trait.
-    pub fn rot(&mut self, file: FileId, bit: u64) -> bool {
-        Stored::rot(self, file, bit)
-    }
-}
-
 impl Stored for OneCopyDisk {
-    fn files(&self) -> Option<&Files> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.files)
     }
 
@@ -63,7 +56,7 @@ impl Durable for OneCopyDisk {
     }
 
     fn size_bytes(&self) -> u64 {
-        self.files.values().map(Copy::size_bytes).sum()
+        self.files.size_bytes()
     }
 }
 
@@ -140,7 +133,7 @@ impl Protocol for OneCopy {
         Self {
             control: identity.control,
             scrubber,
-            files: FileMap::from(&disk.files),
+            files: disk.files.clone(),
             recent: disk.recent.clone(),
             unsynced: VecDeque::new(),
             synced_count: 0,
@@ -203,7 +196,7 @@ impl Protocol for OneCopy {
         let Some(every) = self.scrubber.go_on(&self.control) else { return };
         out.set_timer(every, Scrub);
         // There is no other copy to repair it from, so the scrub can only report it.
-        if let Some(file) = self.scrubber.check_next_in(&self.files)
+        if let Some(file) = self.scrubber.check_next(&self.files)
             && self.control.checksums
         {
             out.note(Note::RotFound { file });
@@ -246,7 +239,7 @@ impl Protocol for OneCopy {
 }
 
 impl Observed for OneCopy {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.files)
     }
 }

@@ -63,7 +63,7 @@ impl PrimaryReplica {
             let answer = Answer::SteppedDown;
             out.answer(client, write.operation, answer);
         }
-        self.visible = self.store.file_map().clone();
+        self.visible = self.store.files().clone();
     }
 
     /// Refuses a message from a stale epoch, and returns whether it did. The fencing setting applies only to followers:

@@ -110,7 +110,7 @@ impl Payload for Message {
             Self::WithStages { message, .. } => message.size_bytes(),
             Self::GoodCopy { copy, .. } => copy.size_bytes(),
             Self::Append { updates, .. } => updates.iter().map(|update| update.size_bytes()).sum(),
-            Self::FullCopy { snapshot, .. } => snapshot.files.values().map(Copy::size_bytes).sum(),
+            Self::FullCopy { snapshot, .. } => snapshot.size_bytes(),
             Self::Noticed { .. }
             | Self::FetchCopy { .. }
             | Self::NoGoodCopy { .. }

@@ -66,9 +66,9 @@ use writes::Deferred;
 
 use crate::replication::log_disk::{LogDisk, LogRecord};
 use crate::replication::{
-    AckWhen, Acks, AfterSync, Answer, AskedChange, ControlPolicy, Description, Directive, Epoch, FileMap, Files,
-    Identity, Keeps, MemberReport, Membership, OperationOptions, Out, Promises, Property, Protocol, ReadsAnywhere,
-    ReadsForward, Redundancy, Request, Scrubber, Store, Timing, Update, WriteContext,
+    AckWhen, Acks, AfterSync, Answer, AskedChange, ControlPolicy, Description, Directive, Epoch, FileMap, Identity,
+    Keeps, MemberReport, Membership, OperationOptions, Out, Promises, Property, Protocol, ReadsAnywhere, ReadsForward,
+    Redundancy, Request, Scrubber, Store, Timing, Update, WriteContext,
 };
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -164,8 +164,8 @@ impl PrimaryReplica {
 
     /// What reads return: the applied state at a replica, the acknowledged state at the primary.
     #[must_use]
-    pub fn visible(&self) -> &Files {
-        self.visible.as_files()
+    pub fn visible(&self) -> &FileMap {
+        &self.visible
     }
 }
 
@@ -242,7 +242,7 @@ impl Protocol for PrimaryReplica {
             epoch: disk.epoch,
             membership: Arc::default(),
             store: disk.store.clone(),
-            visible: disk.store.file_map().clone(),
+            visible: disk.store.files().clone(),
             synced_index: disk.store.last().index,
             copied_index: 0,
             received_index: 0,

@@ -8,11 +8,11 @@ use crate::replication::{Copy, FileMap, Inquiry, Observed, Position, Rank, Versi
 use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for PrimaryReplica {
-    fn file_map(&self) -> Option<&FileMap> {
-        Some(self.store.file_map())
+    fn files(&self) -> Option<&FileMap> {
+        Some(self.store.files())
     }
 
-    fn file_map_shown(&self) -> Option<&FileMap> {
+    fn files_shown(&self) -> Option<&FileMap> {
         Some(&self.visible)
     }
 

@@ -86,7 +86,7 @@ impl PrimaryReplica {
     }
 
     pub(super) fn become_primary(&mut self) {
-        self.visible = self.store.file_map().clone();
+        self.visible = self.store.files().clone();
         self.unapplied.clear();
         self.leadership = Some(Leadership {
             peers: BTreeMap::new(),
@@ -140,8 +140,7 @@ impl PrimaryReplica {
             // An update that has left the log may still lack acks, if its client got an unknown outcome. It may also
             // have become corrupt before any replica had it.
             let base_index = self.store.base_index();
-            let is_corrupt =
-                self.store.file_map().get(&file).is_some_and(|copy| copy.write == write && !copy.is_sound());
+            let is_corrupt = self.store.files().get(&file).is_some_and(|copy| copy.write == write && !copy.is_sound());
             if is_corrupt && self.identity.control.checksums {
                 return;
             }
@@ -253,7 +252,7 @@ impl PrimaryReplica {
         }
         let Some(leadership) = &mut self.leadership else { return false };
         let position = Position { epoch: self.epoch, index: self.store.last().index + 1 };
-        let update = Arc::new(Update::of(self.store.file_map().get(&file), position, file, change, write));
+        let update = Arc::new(Update::of(self.store.files().get(&file), position, file, change, write));
         leadership.in_flight.push_back(InFlight { client, update: Arc::clone(&update), logged: now, options });
         if self.identity.control.visible_before_ack {
             self.visible.insert(file, update.copy());

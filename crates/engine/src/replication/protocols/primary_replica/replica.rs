@@ -77,7 +77,7 @@ impl PrimaryReplica {
         if count > 0 {
             out.note(Note::Truncated { from_index, count });
             self.unapplied.retain(|unapplied| unapplied.update.position.index < from_index);
-            self.visible = self.store.file_map().clone();
+            self.visible = self.store.files().clone();
             self.received_index = from_index - 1;
             self.synced_index = self.synced_index.min(from_index - 1);
             self.write(LogRecord::Truncate(from_index), out);
@@ -106,7 +106,7 @@ impl PrimaryReplica {
         // The primary found no good copy of any corrupt file in it, but a server that returns may have one.
         self.repair_all_copies(out);
         self.unapplied.clear();
-        self.visible = self.store.file_map().clone();
+        self.visible = self.store.files().clone();
         self.received_index = index;
         // Nothing of it is on disk yet, whatever was there before.
         self.synced_index = if broken(Mutation::TakeCopyForSynced) { index } else { 0 };

@@ -15,7 +15,7 @@ impl PrimaryReplica {
 
     /// Checks the next copy in turn.
     pub(super) fn scrub_next(&mut self, out: &mut RecordOut) {
-        if let Some(file) = self.scrubber.check_next_in(self.store.file_map()) {
+        if let Some(file) = self.scrubber.check_next(self.store.files()) {
             self.on_rot_found(file, out);
         }
     }
@@ -32,7 +32,7 @@ impl PrimaryReplica {
 
     /// Whether all local copies pass the checksum, if checksums are on.
     pub(super) fn is_intact(&self) -> bool {
-        self.store.file_map().iter().all(|(_, copy)| self.passes_check(copy))
+        self.store.files().iter().all(|(_, copy)| self.passes_check(copy))
     }
 
     pub(super) fn on_fetch_copy(&mut self, from: ServerId, file: FileId, out: &mut RecordOut) {
@@ -49,11 +49,11 @@ impl RotRepair for PrimaryReplica {
     }
 
     fn latest_files(&self) -> &FileMap {
-        self.store.file_map()
+        self.store.files()
     }
 
     fn logged_copy(&self, file: FileId) -> Option<Copy> {
-        let write = self.store.file_map().get(&file)?.write;
+        let write = self.store.files().get(&file)?.write;
         let in_flight =
             self.leadership.iter().flat_map(|leadership| leadership.in_flight.iter().chain(&leadership.repeated));
         let mut updates = self.store.find(write).into_iter().chain(in_flight.map(|in_flight| &in_flight.update));

@@ -71,7 +71,7 @@ impl Durable for Entries {
 }
 
 impl Stored for Entries {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.newest)
     }
 

@@ -343,7 +343,7 @@ impl Protocol for Quorum {
 }
 
 impl Observed for Quorum {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.entries.newest)
     }
 

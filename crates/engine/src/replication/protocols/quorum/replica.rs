@@ -157,7 +157,7 @@ impl Quorum {
     pub(super) fn scrub(&mut self, out: &mut Out<Self>) {
         let Some(after) = self.scrubber.go_on(&self.control) else { return };
         out.set_timer(after, Timer::Scrub);
-        let Some(file) = self.scrubber.next_file_in(&self.entries.newest) else { return };
+        let Some(file) = self.scrubber.next_file(&self.entries.newest) else { return };
         if self.is_corrupt(&self.entries.get(file).siblings) {
             out.note(Note::RotFound { file });
             for other in self.other_members() {

@@ -82,7 +82,7 @@ impl Durable for Disk {
 }
 
 impl Stored for Disk {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(self.log.files())
     }
 

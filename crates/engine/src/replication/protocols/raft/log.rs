@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::replication::store::{Base, keep_damage, repair, rot};
+use crate::replication::store::{keep_damage, repair, rot};
 use crate::replication::{ConsensusLog, Copy, EntryKind, FileMap, LogEntry, Position, Update, Version, Voter, WriteId};
 use crate::sim::FileId;
 
@@ -68,7 +68,7 @@ pub(super) enum Seen<'a> {
 /// A snapshot and the entries after it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log {
-    snapshot: Base,
+    snapshot: crate::replication::Snapshot,
     /// The configuration at the snapshot's last entry.
     snapshot_voters: Arc<[Voter]>,
     /// The newest write that the snapshot no longer remembers.
@@ -93,7 +93,7 @@ impl Log {
 
     /// The snapshot as the disk returns it, with any bit rot.
     pub(super) fn read_snapshot(&self) -> Snapshot {
-        let files = Arc::new(self.read_snapshot_files().to_files());
+        let files = self.read_snapshot_files();
         let writes = Arc::clone(&self.snapshot.writes);
         let state = crate::replication::Snapshot { position: self.snapshot.position, files, writes };
         Snapshot { state, voters: Arc::clone(&self.snapshot_voters), forgotten: self.forgotten }
@@ -210,7 +210,7 @@ impl Log {
     /// Replaces the whole log by a snapshot.
     pub(super) fn install(&mut self, Snapshot { state, voters, forgotten }: Snapshot) {
         let newest = state.writes.iter().map(|(write, _)| *write).max().max(forgotten);
-        let snapshot = Base::from(state);
+        let snapshot = state;
         let files = snapshot.files.clone();
         let cluster_id = self.cluster_id;
         *self = Self { snapshot, snapshot_voters: voters, forgotten, files, newest, cluster_id, ..Self::default() };

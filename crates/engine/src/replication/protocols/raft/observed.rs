@@ -22,11 +22,11 @@ impl Raft {
 }
 
 impl Observed for Raft {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(self.log.files())
     }
 
-    fn file_map_shown(&self) -> Option<&FileMap> {
+    fn files_shown(&self) -> Option<&FileMap> {
         Some(&self.applied)
     }
 

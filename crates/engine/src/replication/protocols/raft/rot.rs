@@ -18,7 +18,7 @@ impl Raft {
     pub(super) fn scrub_next(&mut self, out: &mut RaftOut) {
         let Some(after) = self.scrubber.go_on(&self.identity.control) else { return };
         out.set_timer(after, Timer::Scrub);
-        if let Some(file) = self.scrubber.check_next_in(self.log.files()) {
+        if let Some(file) = self.scrubber.check_next(self.log.files()) {
             self.on_rot_found(file, out);
         }
     }

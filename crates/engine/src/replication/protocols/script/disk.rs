@@ -59,7 +59,7 @@ impl Durable for Disk {
 }
 
 impl Stored for Disk {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.newest)
     }
 

@@ -263,7 +263,7 @@ impl Protocol for Script {
 }
 
 impl Observed for Script {
-    fn file_map(&self) -> Option<&FileMap> {
+    fn files(&self) -> Option<&FileMap> {
         Some(&self.files)
     }
 

@@ -42,7 +42,7 @@ fn bytes_after(instance: Option<&Instance>, packet: &Packet) -> Option<u64> {
             let (.., Request::Change { file, change: Change::Put(content), .. }) = message.request()? else {
                 return None;
             };
-            let replaced = instance.and_then(|instance| instance.copies()?.get(*file)?.content.as_ref());
+            let replaced = instance.and_then(|instance| instance.files()?.get(file)?.content.as_ref());
             let held = instance.map_or(0, Instance::held_bytes);
             Some((held + content.size_bytes()).saturating_sub(replaced.map_or(0, Content::size_bytes)))
         }
