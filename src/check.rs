@@ -10,6 +10,3 @@ pub use replicarium_engine::world::ledger::{
     Deletion, FileEvidence, Holding, Ledger, LedgerRow, QuorumEvidence, Reach, RecoveryStep, ServedBy, ServiceRecovery,
     ServiceRow, ServiceTrouble, Share, SinglePoint, Verdict, Votes,
 };
-// The names of earlier releases.
-pub use replicarium_engine::check::{ByteCounts as Bytes, Oracle as GroundTruth, WriteHistory as LedgerBook};
-pub use replicarium_engine::world::ledger::FileEvidence as Evidence;

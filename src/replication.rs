@@ -23,22 +23,10 @@ pub use replicarium_engine::replication::{
     CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, DataType, Edit, OperationOptions, Property, QuorumSize, SiteTopology,
     Sites, Standbys, SyncPolicy, UnsyncedIn, multi_primary,
 };
-// The names of earlier releases.
-pub use replicarium_engine::replication::{
-    ConsensusMessage as CouncilMessage, HeartbeatHistory as Pulse, Packet as Message,
-    log_disk::LogDisk as PrimaryReplicaDisk,
-    one_copy::{OneCopy, OneCopyDisk},
-    primary_replica::{PrimaryReplica, Timer, WhenShort},
-    service::{Service, ServiceMode},
-};
 
 /// The coordinator, which detects failures and decides who is the primary.
 pub mod coordinator {
     pub use replicarium_engine::replication::coordinator::{
         Coordinator, CoordinatorEffect, CoordinatorNote, CoordinatorOut, FailoverReason,
-    };
-    // The names of earlier releases.
-    pub use replicarium_engine::replication::{
-        ConsensusMessage as CouncilMessage, Decisions, GroupPlacement, GroupSpec,
     };
 }

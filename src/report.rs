@@ -17,9 +17,3 @@ pub use replicarium_report::{
 pub use replicarium_report::{
     ConfigurationKeyReport, DatabaseRemedyReport, DatabaseReport, DatabaseRowReport, ImpactReport,
 };
-// The names of earlier releases.
-pub use replicarium_report::{
-    FulfilmentLabel as FulfilmentWord, HarmLabel as HarmWord, ImportanceLabel as ImportanceWord,
-    MessageLabel as MessageWord, OperationLabel as OperationWord, OutcomeLabel as OutcomeWord, RoleLabel as RoleWord,
-    StatusLabel as StatusWord, TroubleLabel as TroubleWord, VerdictLabel as VerdictWord,
-};

@@ -24,10 +24,6 @@ pub use replicarium_session::analysis::{
     SettingValue, Setup, Shared, Side, Situation, Sort, Step, TOLD_LIMIT, Told, Trouble, Wait, WhyError, WriteOutage,
     WritesInFlight,
 };
-// The names of earlier releases.
-pub use replicarium_session::analysis::{
-    AuditFindings as AuditReport, RemediesFound as RemedyReport, RemedyChange as Change,
-};
 pub use replicarium_session::{
     Anomaly, BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,

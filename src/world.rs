@@ -1,7 +1,5 @@
 //! The simulated cluster: commands go in, events come out, and a view shows one moment.
 
-// Earlier releases exported it from this module.
-pub use replicarium_engine::sim::SERVERS_LIMIT;
 pub use replicarium_engine::world::{
     Advice, BackupAction, BackupFailure, BackupPlace, BackupSettings, BackupStatus, BackupView, Blocker,
     CALLS_PER_SECOND_LIMIT, CHAOS_SPAN_LIMIT, CLOCK_OFFSET_LIMIT_US, CONTENTS_LIMIT_BYTES, CallView, Cargo, ClientView,

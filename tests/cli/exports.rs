@@ -1,4 +1,4 @@
-//! Exports of a run (`--json-lines`, `--csv`), and the page's syntax for commands and settings (`--do`, `--set`).
+//! Exports of a run (`--trace`, `--csv`), and the page's syntax for commands and settings (`--do`, `--set`).
 
 use std::fs;
 
@@ -11,8 +11,7 @@ fn a_run_is_saved_as_json_lines_and_its_figures_as_csv() {
     let lines = scratch("exported.jsonl");
     let figures = scratch("exported.csv");
     let paths = (lines.to_str().expect("a path"), figures.to_str().expect("a path"));
-    let ended =
-        replicarium(&["run", "at-work@2", "--until", "1 s", "--json", "--json-lines", paths.0, "--csv", paths.1]);
+    let ended = replicarium(&["run", "at-work@2", "--until", "1 s", "--json", "--trace", paths.0, "--csv", paths.1]);
     assert_eq!(ended.code, Some(0), "{}", ended.err);
     let report = ended.json();
     let read = fs::read_to_string(&lines).expect("it was written");

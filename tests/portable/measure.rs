@@ -366,7 +366,7 @@ fn metrics_and_invariants_serialize_to_json() {
     let json = serde_json::to_value(session.metrics()).expect("metrics are JSON");
     assert_eq!(json["writes"]["latency"]["most"], 46_000);
     assert_eq!(json["from"], Time::from_millis(400).as_micros());
-    for invariant in Invariant::every() {
+    for invariant in Invariant::ALL.iter().copied() {
         assert_eq!(serde_json::to_value(invariant).expect("a name is JSON"), invariant.name());
     }
 }

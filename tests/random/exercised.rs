@@ -20,13 +20,14 @@ struct Count {
 #[ignore = "long: `cargo xtask test --deep` runs it"]
 fn each_rule_is_needed_in_some_run() {
     let seeds = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(100);
-    let mut counts = [Count::default(); Mutation::ALL.len()];
+    let rules = Mutation::OF_PRIMARIES;
+    let mut counts = vec![Count::default(); rules.len()];
     for family in Family::ALL {
-        let mut runs = [0; Mutation::ALL.len()];
+        let mut runs = vec![0; rules.len()];
         for seed in 0..seeds {
-            let before = Mutation::ALL.map(times_decided);
+            let before: Vec<u64> = rules.iter().copied().map(times_decided).collect();
             generate(&Options::draw(family, seed));
-            for (index, mutation) in Mutation::ALL.into_iter().enumerate() {
+            for (index, mutation) in rules.iter().copied().enumerate() {
                 let times = times_decided(mutation) - before[index];
                 counts[index].times += times;
                 runs[index] += u64::from(times > 0);
@@ -38,14 +39,13 @@ fn each_rule_is_needed_in_some_run() {
         }
     }
     println!("{} runs\n| rule | decided | in runs | most in |", seeds * Family::ALL.len() as u64);
-    for (mutation, Count { times, runs, most }) in Mutation::ALL.into_iter().zip(counts) {
+    for (mutation, Count { times, runs, most }) in rules.iter().zip(&counts) {
         let family = most.map_or("", |(_, family)| family.name());
         println!("| `{mutation:?}` | {times} | {runs} | {family} |");
     }
     let is_unneeded = |(rule, count): &(Mutation, Count)| {
         count.times == 0 && !BY_THE_STATE_MACHINE.contains(rule) && *rule != BY_A_VERDICT_TEST
     };
-    let never: Vec<Mutation> =
-        Mutation::ALL.into_iter().zip(counts).filter(is_unneeded).map(|(rule, _)| rule).collect();
+    let never: Vec<Mutation> = rules.iter().copied().zip(counts).filter(is_unneeded).map(|(rule, _)| rule).collect();
     assert!(never.is_empty(), "no run needed {never:?}");
 }

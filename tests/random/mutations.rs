@@ -115,7 +115,7 @@ fn every_mutation_has_a_check() {
     let drawn = DRAWN.into_iter().chain(DRAWN_OF_CHAINS).map(|(mutation, _)| mutation);
     let seen: BTreeSet<Mutation> =
         directed.chain(drawn).chain(BY_THE_STATE_MACHINE).chain([BY_A_VERDICT_TEST]).collect();
-    assert_eq!(seen, Mutation::ALL.iter().chain(Mutation::ADDED).chain(Mutation::OF_LEDGER).copied().collect());
+    assert_eq!(seen, Mutation::OF_PRIMARIES.iter().chain(Mutation::OF_LEDGER).copied().collect());
 }
 
 #[test]

@@ -58,9 +58,6 @@ enum Task {
         /// With the protocol in `examples/student/`, for links to its runs.
         #[arg(long)]
         student: bool,
-        /// Accepted for earlier scripts: this build is always the quick one.
-        #[arg(long, hide = true)]
-        quick: bool,
         /// Use the tests' folder, so that the test of this command leaves a running one alone.
         #[arg(long, hide = true)]
         in_test_folder: bool,
@@ -117,9 +114,6 @@ enum Task {
         /// Leave these suites out, separated by commas.
         #[arg(long, value_name = "SUITES", value_delimiter = ',', hide_possible_values = true, conflicts_with_all = ["suite", "only"])]
         skip: Vec<Suite>,
-        /// Accepted for earlier scripts: the quick site is tested unless --full or --deep is given.
-        #[arg(long, hide = true)]
-        quick: bool,
         /// Print each test's result, and not only the failures.
         #[arg(long)]
         verbose: bool,
@@ -128,7 +122,7 @@ enum Task {
         #[arg(long)]
         ci: bool,
         /// Like --ci, on the whole optimized site, with all browser and npm tests, wasm-pack and the installation.
-        #[arg(long, conflicts_with = "quick")]
+        #[arg(long)]
         full: bool,
         /// Like --full, with whole matrices, new random seeds for this many seconds, other browsers, a real Slurm,
         /// and real databases.
@@ -207,7 +201,7 @@ fn run(task: Task) -> Result<ExitCode> {
     let project = Project::find()?;
     let clean = match task {
         Task::Setup => setup::setup(&project, Need::ALL).and_then(|_| setup::mdbook())?,
-        Task::Serve { port, open, student, quick: _, in_test_folder } => {
+        Task::Serve { port, open, student, in_test_folder } => {
             let mode = if student { Mode::Student } else { Mode::Quick };
             let site_use = if in_test_folder { SiteUse::Tested } else { SiteUse::Served };
             serve::build_and_serve(&project.with_quick_site(site_use), mode, port, open).map(|()| true)?
@@ -237,7 +231,7 @@ fn run(task: Task) -> Result<ExitCode> {
             scorm::package(&project, &exercises)?;
             true
         }
-        Task::Test { suite, filter, mut only, skip, quick: _, verbose, ci, full, deep } => {
+        Task::Test { suite, filter, mut only, skip, verbose, ci, full, deep } => {
             transcript::set_verbose(verbose);
             let level = match deep {
                 Some(seconds) => Level::Deep(seconds),

@@ -193,36 +193,6 @@ export interface CompareOptions {
 /** The search calls this with its progress after each step. If it returns `false`, the search ends early. */
 export type OnProgress = (progress: ProgressReport) => boolean | void;
 
-/** The earlier name of `FulfilmentLabel`. */
-export type FulfilmentWord = FulfilmentLabel;
-
-/** The earlier name of `HarmLabel`. */
-export type HarmWord = HarmLabel;
-
-/** The earlier name of `ImportanceLabel`. */
-export type ImportanceWord = ImportanceLabel;
-
-/** The earlier name of `MessageLabel`. */
-export type MessageWord = MessageLabel;
-
-/** The earlier name of `OperationLabel`. */
-export type OperationWord = OperationLabel;
-
-/** The earlier name of `OutcomeLabel`. */
-export type OutcomeWord = OutcomeLabel;
-
-/** The earlier name of `RoleLabel`. */
-export type RoleWord = RoleLabel;
-
-/** The earlier name of `StatusLabel`. */
-export type StatusWord = StatusLabel;
-
-/** The earlier name of `TroubleLabel`. Reports say `corrupt` where they said `damaged`. */
-export type TroubleWord = TroubleLabel | "damaged";
-
-/** The earlier name of `VerdictLabel`. */
-export type VerdictWord = VerdictLabel;
-
 /** What `database` examines. It needs `system` or `files`. */
 export interface DatabaseOptions {
   system?: "postgresql" | "patroni" | "kafka" | "redis" | "etcd" | "cassandra" | "mysql" | "mariadb" | "mongodb";

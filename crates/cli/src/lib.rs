@@ -33,7 +33,6 @@ mod suggest;
 mod sweep;
 mod table;
 mod text_file;
-mod title_aliases;
 mod usage;
 mod value;
 mod why;

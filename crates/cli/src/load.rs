@@ -14,7 +14,7 @@ use replicarium_session::LINK_LIMIT_CHARACTERS;
 use crate::host::Host;
 use crate::input::Input;
 use crate::length::Length;
-use crate::{link, suggest, title_aliases};
+use crate::{link, suggest};
 
 /// Which scenario is meant, and how it is to be changed.
 #[derive(Args)]
@@ -150,14 +150,12 @@ fn find_try(scenario: &Scenario, wanted: &str) -> Result<usize> {
     } else {
         let wanted = wanted.to_lowercase();
         let begins = |title: &str| !wanted.is_empty() && title.to_lowercase().starts_with(&wanted);
-        for titles in [titles().collect(), title_aliases::of(scenario)] {
-            let found: Vec<usize> =
-                (1..).zip(titles).filter(|(_, title)| begins(title)).map(|(number, _)| number).collect();
-            match found[..] {
-                [] => {}
-                [number] => return Ok(number),
-                _ => what = "matches several variations",
-            }
+        let found: Vec<usize> =
+            (1..).zip(titles()).filter(|(_, title)| begins(title)).map(|(number, _)| number).collect();
+        match found[..] {
+            [] => {}
+            [number] => return Ok(number),
+            _ => what = "matches several variations",
         }
     }
     let there: Vec<String> = (1..).zip(titles()).map(|(number, title)| format!("{number} ({title})")).collect();

@@ -42,7 +42,7 @@ pub use exercise::allowed::{Allowed, Limits, NotAllowed, is_test, name_of};
 pub use exercise::attempt::{Attempt, Running};
 pub use exercise::criterion::{Audited, Criterion, Seeds};
 pub use exercise::fact::{Fact, hold};
-pub use exercise::pace::{Observation, Pace, SPEEDS};
+pub use exercise::observation::Observation;
 pub use exercise::question::{Moment, MomentOf, PossibleAnswer, Question, Right};
 pub use exercise::{EXERCISE_VERSION, Exercise, Kind, Teacher, Trial};
 pub use grading::ablation::{Ablation, Contribution};

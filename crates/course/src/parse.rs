@@ -12,8 +12,8 @@ use crate::criteria::rubric::Rubric;
 use crate::error::ExerciseError;
 use crate::exercise::allowed::{Allowed, Limits};
 use crate::exercise::criterion::{Audited, Criterion, Seeds, harms};
+use crate::exercise::observation::Observation;
 use crate::exercise::overrides::set;
-use crate::exercise::pace::{Observation, Pace, SPEEDS};
 use crate::exercise::question::{Moment, MomentOf, PossibleAnswer, Question};
 use crate::exercise::variant::{self, Variant};
 use crate::exercise::{EXERCISE_VERSION, Exercise, Kind, Teacher, Trial};
@@ -170,7 +170,7 @@ impl Reader<'_> {
             at_most(field, count, ENTRIES_LIMIT)?;
         }
         let predict = form.predict.as_ref().map(|form| self.question("predict", form)).transpose()?;
-        let observation = form.observe.as_ref().map(ObserveForm::observation).transpose()?;
+        let observation = form.observe.as_ref().map(ObserveForm::observation);
         let exercise = Exercise {
             id: id_of(self.file),
             revision: form.revision.map_or(1, |revision| revision.0),
@@ -360,21 +360,8 @@ fn moment(field: &str, form: &MomentForm) -> Result<Moment, Problem> {
 }
 
 impl ObserveForm {
-    fn observation(&self) -> Result<Observation, Problem> {
-        let first = self.speed.iter().map(|speed| ("observe.speed".to_owned(), Span::ZERO, speed));
-        let then = (1..).zip(&self.then);
-        let then = then.map(|(number, form)| (format!("observe.then[{number}]"), form.time.0, &form.speed));
-        let mut paces: Vec<Pace> = Vec::new();
-        for (field, from, speed) in first.chain(then) {
-            if !SPEEDS.contains(&speed.as_str()) {
-                return Err(Problem::new(field, format!("expected one of the speeds {}", SPEEDS.join(", "))));
-            }
-            if paces.last().is_some_and(|last| from <= last.from) {
-                return Err(Problem::new(field, "expected a later time than that of the speed before"));
-            }
-            paces.push(Pace { from, speed: speed.clone() });
-        }
-        Ok(Observation { text: self.text.clone(), until: self.until.0, paces })
+    fn observation(&self) -> Observation {
+        Observation { text: self.text.clone(), until: self.until.0 }
     }
 }
 

@@ -50,10 +50,6 @@ impl EventReport {
             data.extend(fields(own));
             (kind, protocol) = (name, Some(owner));
         }
-        if let EventKind::OperationFound { corrupt, .. } = event.kind {
-            // The earlier name of the field.
-            data.insert("damaged".to_owned(), corrupt.into());
-        }
         debug_assert!(!kind.is_empty(), "every kind of event has a name");
         Self {
             id: event.id.0,

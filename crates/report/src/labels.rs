@@ -175,9 +175,3 @@ labels!(
     /// A call succeeded, but so late that its client had sent it again.
     "slow" => Slow = Trouble::Slow,
 );
-
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
-impl TroubleLabel {
-    /// The earlier name of [`Self::Corrupt`].
-    pub const Damaged: Self = Self::Corrupt;
-}

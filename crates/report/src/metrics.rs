@@ -25,8 +25,6 @@ pub struct MetricsReport {
     pub stale_reads: u64,
     /// The number of reads that returned corrupt bytes.
     pub corrupt_reads: u64,
-    /// The earlier name of `corruptReads`.
-    pub damaged_reads: u64,
     /// The replication lag of each replica in each group.
     pub lags: Vec<LagReport>,
     /// The most recent failovers and the longest one, oldest first.
@@ -182,8 +180,6 @@ pub struct FailoverReport {
     pub server: String,
     /// The time at which the new primary took over, in milliseconds since the simulation began.
     pub leads_ms: f64,
-    /// The earlier name of `leadsMs`.
-    pub reigns_ms: f64,
     /// The milliseconds from the fault until the new primary took over. If there was no fault, they count from the
     /// start of the election.
     pub until_primary_ms: f64,
@@ -252,7 +248,6 @@ impl MetricsReport {
             calls: OperationsReport::from(&metrics.calls),
             stale_reads: metrics.stale_reads,
             corrupt_reads: metrics.corrupt_reads,
-            damaged_reads: metrics.corrupt_reads,
             lags: metrics.lags.iter().map(LagReport::from).collect(),
             failovers: metrics.failovers.iter().map(FailoverReport::from).collect(),
             failover_count: metrics.failover_count,
@@ -331,7 +326,6 @@ impl From<&FailoverTimes> for FailoverReport {
             epoch: failover.epoch.0,
             server: failover.server.to_string(),
             leads_ms: milliseconds(failover.leads),
-            reigns_ms: milliseconds(failover.leads),
             until_primary_ms: span_milliseconds(failover.until_primary()),
             from_suspicion_ms: span_milliseconds(failover.from_suspicion()),
             until_acknowledged_ms: failover.until_acknowledged().map(span_milliseconds),

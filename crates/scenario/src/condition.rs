@@ -93,12 +93,6 @@ impl RecoveryMeasure {
     }
 }
 
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
-impl Counted {
-    /// The earlier name of [`Self::CorruptReads`].
-    pub const DamagedReads: Self = Self::CorruptReads;
-}
-
 /// Something that should hold at a time or at the end of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expectation {

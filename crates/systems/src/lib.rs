@@ -30,7 +30,7 @@ mod value;
 
 pub use configuration::{Configuration, SettingError};
 #[cfg(feature = "files")]
-pub use files::{FILE_BYTES_LIMIT, FileError, Gap, Key, MAX_FILE_BYTES, Origin, Reading, read_files};
+pub use files::{FILE_BYTES_LIMIT, FileError, Gap, Key, Origin, Reading, read_files};
 #[cfg(feature = "files")]
 #[doc(hidden)]
 pub use files::{FaultKind, InputState};

@@ -46,10 +46,8 @@ pub enum Suite {
     /// Our Raft against that of TiKV (--ci).
     Tikv,
     /// The lab and the course, end to end (--ci).
-    #[value(alias = "page")]
     Lab,
     /// The front page, figures in other pages, and the course inside learning platforms (--ci).
-    #[value(alias = "platforms")]
     Site,
     /// The guide's six steps in Safari's engine, on Linux (--ci).
     Webkit,

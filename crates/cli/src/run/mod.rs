@@ -46,7 +46,7 @@ pub struct Arguments {
     json: bool,
     /// Write every event to this file, one JSON object per line. With `-`, events go to standard output and the
     /// report goes to standard error.
-    #[arg(long, visible_alias = "json-lines", value_name = "FILE")]
+    #[arg(long, value_name = "FILE")]
     trace: Option<PathBuf>,
     /// Write the metrics to this file as CSV, with a name, value and unit in each row.
     #[arg(long, value_name = "FILE")]

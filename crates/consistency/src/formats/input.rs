@@ -10,13 +10,6 @@ pub const OPERATIONS_LIMIT: usize = 100_000;
 /// The size of the largest line or map that holds an operation.
 pub const ENTRY_BYTES_LIMIT: usize = 256 << 10;
 
-/// An older name of [`BYTES_LIMIT`].
-pub const BYTES_MAX: usize = BYTES_LIMIT;
-/// An older name of [`OPERATIONS_LIMIT`].
-pub const OPERATIONS_MAX: usize = OPERATIONS_LIMIT;
-/// An older name of [`ENTRY_BYTES_LIMIT`].
-pub const ENTRY_BYTES_MAX: usize = ENTRY_BYTES_LIMIT;
-
 /// The unread text, or as much of it as the largest entry needs.
 #[derive(Clone, Copy)]
 pub(super) struct Window<'a> {

@@ -20,7 +20,7 @@ mod reader;
 pub use error::ReadError;
 pub use file::HistoryFile;
 pub use initial::{InitialHint, InitialSearch};
-pub use input::{BYTES_LIMIT, BYTES_MAX, ENTRY_BYTES_LIMIT, ENTRY_BYTES_MAX, OPERATIONS_LIMIT, OPERATIONS_MAX};
+pub use input::{BYTES_LIMIT, ENTRY_BYTES_LIMIT, OPERATIONS_LIMIT};
 pub use json_lines::write_json_lines;
 pub use reader::Reader;
 

@@ -9,7 +9,7 @@ use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, Duty, FileRequest, OutcomeView, ServerStatus};
 use replicarium_scenario::embedding::Problem;
 use replicarium_session::Session;
-use replicarium_session::analysis::{AuditCase, Fault, Harm, HarmDone};
+use replicarium_session::analysis::{AuditCase, Fault, Harm, HarmDone, Mechanism};
 
 use crate::criteria::depth::Depth;
 use crate::criteria::result::{Counterexample, CriterionResult};
@@ -236,7 +236,11 @@ impl Tolerance {
             _ => scenario.files.iter().map(|(name, ..)| name.clone()).collect(),
         };
         let faults = self.faults(&failure, &before);
-        let run = evidence::of_harm(before, &faults, &HarmDone { harm, files, client: None, reason: String::new() });
+        let run = evidence::of_harm(
+            before,
+            &faults,
+            &HarmDone { harm, files, client: None, reason: String::new(), mechanism: Mechanism::Faults },
+        );
         Some((run, format!("With {} {}, {}.", failure.name, self.state(), self.kept(session))))
     }
 

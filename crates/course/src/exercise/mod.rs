@@ -5,8 +5,8 @@ pub(crate) mod arithmetic;
 pub(crate) mod attempt;
 pub(crate) mod criterion;
 pub(crate) mod fact;
+pub(crate) mod observation;
 pub(crate) mod overrides;
-pub(crate) mod pace;
 pub(crate) mod question;
 pub(crate) mod variant;
 
@@ -16,7 +16,7 @@ use replicarium_scenario::{Override, Scenario, TimedCommand};
 
 use crate::exercise::allowed::{Allowed, Limits};
 use crate::exercise::criterion::Criterion;
-use crate::exercise::pace::Observation;
+use crate::exercise::observation::Observation;
 use crate::exercise::question::Question;
 
 /// The newest version of the format. In version 1, a criterion runs only part of the search and of the audit.

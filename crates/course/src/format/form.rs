@@ -113,9 +113,11 @@ pub(crate) struct MomentForm {
 pub(crate) struct ObserveForm {
     pub text: String,
     pub until: Duration,
-    pub speed: Option<String>,
-    #[serde(default)]
-    pub then: Vec<PaceForm>,
+    /// Stored lessons may name speeds, but the page paces them itself.
+    #[serde(rename = "speed")]
+    _speed: Option<serde::de::IgnoredAny>,
+    #[serde(rename = "then")]
+    _then: Option<serde::de::IgnoredAny>,
     #[serde(default)]
     pub pause: Vec<PauseForm>,
 }
@@ -169,14 +171,6 @@ pub(crate) struct ActionForm {
     pub pause_at: Option<Duration>,
     pub runs: Option<Duration>,
     pub feedback: Option<String>,
-}
-
-/// A change of playback speed.
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields, expecting = "a table of its fields")]
-pub(crate) struct PaceForm {
-    pub time: Duration,
-    pub speed: String,
 }
 
 /// What the learner may do.

@@ -66,12 +66,6 @@ pub enum Refusal {
     InstanceStopped,
 }
 
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
-impl Refusal {
-    /// The earlier name of [`Self::Corrupt`].
-    pub const Damaged: Self = Self::Corrupt;
-}
-
 /// The outcome of an operation, as its client sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {

@@ -129,17 +129,8 @@ pub enum Mutation {
     ReplaceLaterWrite,
 }
 
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
-impl Mutation {
-    /// The earlier name of [`Self::ServeCorrupt`].
-    pub const ServeRotten: Self = Self::ServeCorrupt;
-    /// The earlier name of [`Self::SendCorrupt`].
-    pub const SendRotten: Self = Self::SendCorrupt;
-}
-
 #[cfg(feature = "mutations")]
-const COUNT: usize =
-    Mutation::ALL.len() + Mutation::OF_LEDGER.len() + Mutation::OF_LEADERLESS.len() + Mutation::ADDED.len();
+const COUNT: usize = Mutation::OF_PRIMARIES.len() + Mutation::OF_LEDGER.len() + Mutation::OF_LEADERLESS.len();
 
 impl Mutation {
     /// The rules of quorums and of erasure coding.
@@ -157,16 +148,12 @@ impl Mutation {
         Self::SkipWriteBack,
     ];
 
-    /// The rules that are newer than [`Self::ALL`].
-    pub const ADDED: &[Self] = &[Self::AnswerReplaceableRetry, Self::WriteAfterNewStart, Self::ReplaceLaterWrite];
-
     /// The rules of the ledger.
     pub const OF_LEDGER: &[Self] =
         &[Self::LedgerIgnoresCuts, Self::LedgerIgnoresUndoneDeletions, Self::LedgerGuessesRetriedWrite];
 
-    /// The rules of the protocols and the coordinator. The length is part of the released type, so new rules go
-    /// into [`Self::ADDED`].
-    pub const ALL: [Self; 43] = [
+    /// The rules of the protocols with a primary, and of the coordinator.
+    pub const OF_PRIMARIES: &[Self] = &[
         Self::SkipFencing,
         Self::AckBeforeDisk,
         Self::PromiseBeforeDisk,
@@ -210,6 +197,9 @@ impl Mutation {
         Self::DenyEarlierTry,
         Self::DenyUnderWay,
         Self::AnswerDirty,
+        Self::AnswerReplaceableRetry,
+        Self::WriteAfterNewStart,
+        Self::ReplaceLaterWrite,
     ];
 }
 

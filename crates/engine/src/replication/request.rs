@@ -75,12 +75,6 @@ pub enum Answer {
     Overloaded,
 }
 
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
-impl Answer {
-    /// The earlier name of [`Self::Corrupt`].
-    pub const Damaged: Self = Self::Corrupt;
-}
-
 /// A message from or to a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientMessage {

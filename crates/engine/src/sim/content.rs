@@ -46,12 +46,6 @@ impl Content {
         self.corrupt
     }
 
-    /// The earlier name of [`Self::is_corrupt`].
-    #[must_use]
-    pub fn is_damaged(&self) -> bool {
-        self.is_corrupt()
-    }
-
     /// Whether both were made from the same bytes, judged by size and checksum so that big files cost nothing.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         (self.checksum, self.bytes.len()) == (other.checksum, other.bytes.len())

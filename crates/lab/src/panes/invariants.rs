@@ -25,7 +25,7 @@ fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item 
             _ => is_promised || !Invariant::OF_CONSENSUS.contains(invariant),
         }
     };
-    Invariant::every().filter(|invariant| invariant.holds_at_each_step()).filter(applies)
+    Invariant::ALL.iter().copied().filter(|invariant| invariant.holds_at_each_step()).filter(applies)
 }
 
 /// An invariant's display name.

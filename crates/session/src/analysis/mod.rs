@@ -14,7 +14,7 @@ mod why;
 pub mod write_probe;
 
 pub use audit::{
-    Audit, AuditCase, AuditFindings, AuditSettings, Fault, Finding, Harm, HarmDone, Progress, WritesInFlight,
+    Audit, AuditCase, AuditFindings, AuditSettings, Fault, Finding, Harm, HarmDone, Mechanism, Progress, WritesInFlight,
 };
 pub use causality::{
     Absence, Arrow, Causality, Conclusion, Cone, Diagram, Fate, Heartbeats, Learned, Link, Outage, Point, Primacy,
@@ -28,7 +28,7 @@ pub use remedy::{RemedyChange, SettingValue};
 pub use search::{
     Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure,
     DatabaseRemedy, DatabaseRow, DatabaseSearch, RemedySearch, Search, SearchError, SearchFault, SearchGoal,
-    SearchRemedy, SearchResult, SearchSettings, ServiceRemedy, WriteOutage,
+    SearchRemedy, SearchResult, SearchSettings, WriteOutage,
 };
 pub use trouble::Trouble;
 pub use why::{

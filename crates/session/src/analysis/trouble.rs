@@ -30,11 +30,7 @@ pub enum Trouble {
     Slow,
 }
 
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
 impl Trouble {
-    /// The earlier name of [`Self::Corrupt`].
-    pub const Damaged: Self = Self::Corrupt;
-
     /// Whether clients wait or get no answer, and no answer is wrong.
     pub(super) fn is_about_availability(self) -> bool {
         matches!(self, Self::Unavailable | Self::Failed | Self::Overloaded | Self::Slow)

@@ -50,9 +50,6 @@ use forms::{Extract, Layers};
 /// The most bytes that [`read_files`] takes, in all files together.
 pub const FILE_BYTES_LIMIT: usize = 1 << 20;
 
-/// An older name for [`FILE_BYTES_LIMIT`].
-pub const MAX_FILE_BYTES: usize = FILE_BYTES_LIMIT;
-
 const FILES_LIMIT: usize = 64;
 
 // The largest clusters that the models have. A larger one is simulated at this size.

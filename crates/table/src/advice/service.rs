@@ -175,7 +175,3 @@ fn clause(step: Intervention) -> String {
 pub fn send_visitors(service: &Service) -> Advice {
     Advice::offer("No visitors are coming.", "Send visitors", service.with_traffic(FEW))
 }
-
-pub fn share_load(service: &Service) -> Advice {
-    Advice::offer("", SHARE_LOAD, service.with_option(ServiceOption::active_active()))
-}

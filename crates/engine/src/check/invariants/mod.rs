@@ -63,15 +63,9 @@ pub enum Invariant {
     HandlersSucceed,
 }
 
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
 impl Invariant {
-    /// The earlier name of [`Self::CorruptIsNotServed`].
-    pub const DamageIsNotServed: Self = Self::CorruptIsNotServed;
-}
-
-impl Invariant {
-    /// The invariants for any kind of protocol. [`Self::every`] adds [`Self::OF_CONSENSUS`].
-    pub const ALL: [Self; 11] = [
+    /// All invariants.
+    pub const ALL: &[Self] = &[
         Self::OnePrimaryPerEpoch,
         Self::NoUpdateWithoutPredecessor,
         Self::AckMeansWhatItSays,
@@ -83,16 +77,16 @@ impl Invariant {
         Self::PromotedForACause,
         Self::ReplicasConverge,
         Self::SafeCanBeRead,
+        Self::LeaderAppendOnly,
+        Self::LogMatching,
+        Self::LeaderCompleteness,
+        Self::StateMachineSafety,
+        Self::HandlersSucceed,
     ];
 
-    /// The invariants for a group that elects its own leader.
-    pub const OF_CONSENSUS: [Self; 4] =
-        [Self::LeaderAppendOnly, Self::LogMatching, Self::LeaderCompleteness, Self::StateMachineSafety];
-
-    /// All invariants.
-    pub fn every() -> impl Iterator<Item = Self> {
-        Self::ALL.into_iter().chain(Self::OF_CONSENSUS).chain([Self::HandlersSucceed])
-    }
+    /// Those that apply only to a group that elects its own leader.
+    pub const OF_CONSENSUS: &[Self] =
+        &[Self::LeaderAppendOnly, Self::LogMatching, Self::LeaderCompleteness, Self::StateMachineSafety];
 
     /// Its name, in kebab-case.
     #[must_use]
@@ -120,7 +114,7 @@ impl Invariant {
     /// The invariant with this name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
-        Self::every().find(|invariant| invariant.name() == name)
+        Self::ALL.iter().copied().find(|invariant| invariant.name() == name)
     }
 
     /// Whether it is checked after every step. The others can be checked only once faults have stopped.

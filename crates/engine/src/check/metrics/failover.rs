@@ -35,8 +35,6 @@ pub struct FailoverTimes {
     pub election: Time,
     /// When the new primary took over.
     pub leads: Time,
-    /// The earlier name of `leads`.
-    pub reigns: Time,
     /// When a client first received an acknowledgement after that.
     pub first_acknowledged: Option<Time>,
 }
@@ -153,7 +151,6 @@ impl Failovers {
             suspected,
             election: began,
             leads: now,
-            reigns: now,
             first_acknowledged: None,
         })
     }

@@ -95,7 +95,6 @@ impl Meter {
             calls: Operations { retries: self.services.all_retries(world), ..self.calls.operations(self.from, now) },
             stale_reads: self.stale_reads.count,
             corrupt_reads: self.corrupt_reads,
-            damaged_reads: self.corrupt_reads,
             lags: self
                 .lags
                 .iter()

@@ -46,8 +46,6 @@ pub struct Metrics {
     pub stale_reads: u64,
     /// Reads that got bytes with a wrong checksum.
     pub corrupt_reads: u64,
-    /// The earlier name of `corrupt_reads`.
-    pub damaged_reads: u64,
     /// The current and past replication lag of each replica, in the groups that were written to.
     pub lags: Vec<ReplicaLag>,
     /// The last failovers of data and services and the longest one, at most [`FAILOVERS_LIMIT`], oldest first.

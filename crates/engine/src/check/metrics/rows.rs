@@ -127,7 +127,6 @@ mod tests {
             calls: Operations::default(),
             stale_reads: 0,
             corrupt_reads: 0,
-            damaged_reads: 0,
             lags: Vec::new(),
             failovers: Vec::new(),
             failover_count: 0,

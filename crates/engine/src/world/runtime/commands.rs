@@ -157,12 +157,6 @@ impl World {
         self.contents.ran_out_at()
     }
 
-    /// Whether a write has exceeded the run's content budget.
-    #[must_use]
-    pub fn is_out_of_room(&self) -> bool {
-        self.out_of_room_at().is_some()
-    }
-
     /// Records that a write was skipped because of the content budget, so the run no longer follows its plan.
     pub fn run_out_of_room(&mut self) {
         self.contents.run_out(self.now);

@@ -3,7 +3,7 @@
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Command, ServiceOption};
 use replicarium_scenario::TimedCommand;
-use replicarium_session::analysis::{RemedySearch, ServiceRemedy};
+use replicarium_session::analysis::RemedySearch;
 use replicarium_table::advice::Step;
 use replicarium_table::grid::request::ADD_SERVER;
 use replicarium_table::grid::service::InstanceState;
@@ -94,5 +94,8 @@ fn the_fix_for_three_faults_has_enough_instances_and_is_found_in_short_steps() {
     }
     fixed.advance(fixed.now() + Span::from_millis(2_000));
     assert!(calls_after(&fixed, WEBSITE, &attack).are_all_served());
-    assert!(ServiceRemedy::find(visitor.session(), WEBSITE, attack, 4).is_none());
+
+    let mut limited = RemedySearch::for_running_service(visitor.session(), attack, WEBSITE, 4);
+    while limited.go_on(|| true).is_some() {}
+    assert!(limited.remedy().is_none());
 }

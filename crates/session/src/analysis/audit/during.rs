@@ -18,7 +18,8 @@ use super::harmed::{Harmed, Harms};
 use super::idle::injection;
 use super::in_flight::WritesInFlight;
 use super::probe::losses;
-use super::report::{DURING, Harm, as_clause};
+use super::reason::Reason;
+use super::report::{Harm, as_clause};
 use crate::analysis::adjustable::adjustable_groups;
 use crate::analysis::experiment::settling::{settling_limit, settling_time};
 use crate::analysis::experiment::{Action, Awaited, NOTES, Request, Trial};
@@ -98,7 +99,10 @@ impl DuringCase {
         let lost_anyway = losses(&self.control.world);
         lost.retain(|file, _| !lost_anyway.contains_key(file));
         let harmed = |(file, reason): (&String, &String)| {
-            (Harmed::new(Harm::LosesData, None, file), format!("{DURING} ({})", as_clause(reason)))
+            (
+                Harmed::new(Harm::LosesData, None, file),
+                Reason::by_writes(format!("clients keep writing while the fault lasts ({})", as_clause(reason))),
+            )
         };
         if lost.is_empty() {
             return ControlFlow::Break(None);

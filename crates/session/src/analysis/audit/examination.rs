@@ -19,7 +19,7 @@ use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World}
 
 use super::clients::ProbeClient;
 use super::probe::{Aftermath, ProbedFile, Subjects, losses};
-use super::reason;
+use super::reason::{self, Reason};
 use crate::analysis::experiment::settling::STEPS_PER_SLICE;
 use crate::session::patience::{client_timeout, client_timeout_limit};
 
@@ -70,7 +70,7 @@ impl Examination {
                 && world.ledger_reason(subject.file).0 == Verdict::Unavailable
         };
         for subject in subjects.files.iter().filter(is_out_of_reach) {
-            outcome.unreadable.insert(subject.name.clone(), SITES_LACK_A_WRITE.to_owned());
+            outcome.unreadable.insert(subject.name.clone(), Reason::by_faults(SITES_LACK_A_WRITE.to_owned()));
         }
         let is_left = |subject: &&ProbedFile| {
             !outcome.lost.contains_key(&subject.name) && world.ledger_reason(subject.file).0 != Verdict::Deleted
@@ -150,17 +150,17 @@ impl Examination {
     }
 
     /// Records the failures of a batch.
-    fn record_failures(&mut self, world: &World, what: NextRequests, failed: Vec<(String, String)>) {
+    fn record_failures(&mut self, world: &World, what: NextRequests, failed: Vec<(String, Reason)>) {
         match what {
             NextRequests::Read(_) => {
                 for (name, reason) in failed {
                     let file = self.readable.iter().find(|subject| subject.name == name);
                     let offline = file.and_then(|subject| reason::of_offline_file(world, subject.file));
-                    self.outcome.unreadable.insert(name, offline.unwrap_or(reason));
+                    self.outcome.unreadable.insert(name, offline.map_or(reason, Reason::by_faults));
                 }
             }
             NextRequests::Write => {
-                let failed: BTreeMap<String, String> = failed.into_iter().collect();
+                let failed: BTreeMap<String, Reason> = failed.into_iter().collect();
                 for files in self.groups.values() {
                     let Some(reason) = failed.get(first(files)) else { continue };
                     for subject in files {
@@ -168,7 +168,9 @@ impl Examination {
                         let is_local = world.description(subject.write_path(world).0).has(Property::AnswersLocally);
                         let offline = if is_local { None } else { reason::of_offline_file(world, subject.file) };
                         let offline = offline.or_else(|| reason::of_missing_quorum(world, subject.file));
-                        self.outcome.unwritable.insert(subject.name.clone(), offline.unwrap_or_else(|| reason.clone()));
+                        self.outcome
+                            .unwritable
+                            .insert(subject.name.clone(), offline.map_or_else(|| reason.clone(), Reason::by_faults));
                     }
                     if files.is_empty() {
                         self.outcome.unwritable.insert(NEW_FILE.to_owned(), reason.clone());
@@ -193,20 +195,20 @@ struct Batch {
     attempts: usize,
     round: Option<Round>,
     /// The requests that failed in every round so far, each with its first reason.
-    failed: Vec<(String, String)>,
+    failed: Vec<(String, Reason)>,
 }
 
 /// One attempt at a batch that is still in progress.
 #[derive(Clone, Debug)]
 struct Round {
     open: BTreeMap<OperationId, String>,
-    failed: Vec<(String, String)>,
+    failed: Vec<(String, Reason)>,
     until: Time,
 }
 
 impl Batch {
     /// Does one small unit of work. When finished, returns the requests that failed in every round.
-    fn step(&mut self, world: &mut World, prober: &ProbeClient) -> Option<Vec<(String, String)>> {
+    fn step(&mut self, world: &mut World, prober: &ProbeClient) -> Option<Vec<(String, Reason)>> {
         let Some(round) = &mut self.round else {
             if self.attempts == 0 || self.requests.is_empty() {
                 return Some(std::mem::take(&mut self.failed));
@@ -219,7 +221,7 @@ impl Batch {
             && let Some(round) = self.round.take()
         {
             // Keep the first reason. Later failures follow from it, since the client forgets which server to ask.
-            let first = |(name, reason): (String, String)| {
+            let first = |(name, reason): (String, Reason)| {
                 self.failed.iter().find(|(other, _)| *other == name).cloned().unwrap_or((name, reason))
             };
             self.failed = round.end().into_iter().map(first).collect();
@@ -236,7 +238,7 @@ impl Round {
         for (name, command) in requests {
             match world.apply_as(prober.client, command.clone()) {
                 Ok(operation) => open.extend(operation.map(|operation| (operation, name.clone()))),
-                Err(error) => failed.push((name.clone(), error.to_string())),
+                Err(error) => failed.push((name.clone(), Reason::by_faults(error.to_string()))),
             }
         }
         world.drop_events();
@@ -263,9 +265,9 @@ impl Round {
     }
 
     /// The failed requests, including those that are still pending.
-    fn end(self) -> Vec<(String, String)> {
+    fn end(self) -> Vec<(String, Reason)> {
         let mut failed = self.failed;
-        failed.extend(self.open.into_values().map(|name| (name, reason::NO_ANSWER.to_owned())));
+        failed.extend(self.open.into_values().map(|name| (name, Reason::by_faults(reason::NO_ANSWER.to_owned()))));
         failed
     }
 }

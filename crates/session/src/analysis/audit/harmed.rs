@@ -6,6 +6,7 @@ use replicarium_engine::sim::ClientId;
 use replicarium_engine::world::ledger::ServiceVerdict;
 
 use super::probe::{Aftermath, Subjects};
+use super::reason::Reason;
 use super::report::{Harm, HarmDone};
 
 /// One harm to one file or service.
@@ -20,7 +21,7 @@ pub(super) struct Harmed {
 }
 
 /// The harms of one case, each with its reason.
-pub(super) type Harms = BTreeMap<Harmed, String>;
+pub(super) type Harms = BTreeMap<Harmed, Reason>;
 
 impl Harmed {
     pub(super) fn new(harm: Harm, client: Option<ClientId>, name: &str) -> Self {
@@ -52,7 +53,7 @@ pub(super) fn stopped(outcome: &Aftermath, subjects: &Subjects, client: Option<C
         } else {
             Harmed::new(Harm::StopsService, client, name)
         };
-        harms.insert(harmed, trouble.cause.clone());
+        harms.insert(harmed, Reason::by_faults(trouble.cause.clone()));
     }
     harms
 }
@@ -61,11 +62,18 @@ pub(super) fn stopped(outcome: &Aftermath, subjects: &Subjects, client: Option<C
 pub(super) fn by_reason(harms: &Harms) -> Vec<HarmDone> {
     let mut done: Vec<HarmDone> = Vec::new();
     for (Harmed { harm, client, name, .. }, reason) in harms {
-        let is_like = |known: &&mut HarmDone| (known.harm, known.client, &known.reason) == (*harm, *client, reason);
+        let is_like =
+            |known: &&mut HarmDone| (known.harm, known.client, &known.reason) == (*harm, *client, &reason.clause);
         if let Some(known) = done.iter_mut().find(is_like) {
             known.files.push(name.clone());
         } else {
-            done.push(HarmDone { harm: *harm, files: vec![name.clone()], client: *client, reason: reason.clone() });
+            done.push(HarmDone {
+                harm: *harm,
+                files: vec![name.clone()],
+                client: *client,
+                reason: reason.clause.clone(),
+                mechanism: reason.mechanism,
+            });
         }
     }
     done

@@ -15,6 +15,7 @@ use super::examination::Examination;
 use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms, stopped};
 use super::probe::{self, Subjects};
+use super::reason::Reason;
 use super::report::{self, Harm};
 use crate::analysis::experiment::recovery::{restoration, restored};
 use crate::analysis::experiment::{Action, Trial};
@@ -82,7 +83,7 @@ impl IdleCase {
                     for file in files.iter() {
                         let reason = harms.get_mut(&Harmed::new(Harm::LosesData, None, file));
                         if let Some((reason, outcome)) = reason.zip(restored(restoration, file)) {
-                            *reason = format!("{reason} ({outcome})");
+                            reason.clause = format!("{} ({outcome})", reason.clause);
                         }
                     }
                     let harms = std::mem::take(harms);
@@ -130,7 +131,7 @@ fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> (Harms, Ve
         destroyed.extend(own.as_ref().map(|_| file.clone()));
         (
             Harmed::new(Harm::LosesData, None, &file),
-            own.map_or_else(|| report::as_clause(&reason), |own| own.to_string()),
+            Reason::by_faults(own.map_or_else(|| report::as_clause(&reason), |own| own.to_string())),
         )
     });
     (losses.collect(), destroyed)

@@ -15,7 +15,8 @@ use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms};
 use super::idle::injection;
 use super::probe::{self, Subjects};
-use super::report::{Harm, IN_FLIGHT};
+use super::reason::Reason;
+use super::report::Harm;
 use crate::analysis::experiment::{Action, Awaited, Experiment, Failure, Load, Onsets, Rehearsal, Trial, Write};
 use crate::session::Session;
 use crate::session::patience::client_timeout_limit;
@@ -157,7 +158,9 @@ impl InFlightCase {
         let recovery = trial.actions.iter().position(|action| *action == Action::Check).unwrap_or(usize::MAX);
         let repairs: Vec<_> =
             trial.commands(recovery..usize::MAX).map(|timed| (timed.at.since(acked_at), timed.command)).collect();
-        let reason = format!("{IN_FLIGHT}{}", after_recovery(trial, !repairs.is_empty()));
+        let recovery = after_recovery(trial, !repairs.is_empty());
+        let reason =
+            Reason::by_writes(format!("the client got its ack before enough servers had the write on disk{recovery}"));
         let harms = harms(trial, rehearsal, &self.hit, &self.idle).filter(|harmed| harmed.harm == *worst);
         let commands = trial.commands(onset).map(|timed| timed.command).collect();
         Some((

@@ -50,7 +50,7 @@ use self::in_flight::InFlightCase;
 pub use self::in_flight::WritesInFlight;
 use self::probe::Subjects;
 use self::report::sentence;
-pub use self::report::{AuditFindings, Finding, Harm, HarmDone};
+pub use self::report::{AuditFindings, Finding, Harm, HarmDone, Mechanism};
 use self::retry::RetryCase;
 pub use self::single::AuditCase;
 use super::experiment::Rehearsal;

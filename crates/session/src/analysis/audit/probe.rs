@@ -8,6 +8,8 @@ use replicarium_engine::sim::{FileId, GroupId};
 use replicarium_engine::world::ledger::{LedgerRow, ServiceTrouble, ServiceVerdict, Verdict};
 use replicarium_engine::world::{MAIN_GROUP, ServiceDescription, World};
 
+use super::reason::Reason;
+
 /// A file that is examined.
 #[derive(Clone, Debug)]
 pub(crate) struct ProbedFile {
@@ -40,8 +42,8 @@ pub(crate) struct Subjects {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Aftermath {
     pub(crate) lost: BTreeMap<String, String>,
-    pub(crate) unreadable: BTreeMap<String, String>,
-    pub(crate) unwritable: BTreeMap<String, String>,
+    pub(crate) unreadable: BTreeMap<String, Reason>,
+    pub(crate) unwritable: BTreeMap<String, Reason>,
     pub(crate) services: BTreeMap<String, ServiceTrouble>,
 }
 

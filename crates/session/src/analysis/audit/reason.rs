@@ -1,22 +1,43 @@
-//! Why a read or a write failed, as a clause.
+//! Why a file or a request was harmed.
 
 use replicarium_engine::check::{Claim, Oracle as _};
 use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{EventKind, World};
 
-use super::report::{CORRUPT, as_clause};
+use super::report::{Mechanism, as_clause};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Reason {
+    pub(super) mechanism: Mechanism,
+    pub(super) clause: String,
+}
+
+impl Reason {
+    pub(super) fn by_faults(clause: String) -> Self {
+        Self { mechanism: Mechanism::Faults, clause }
+    }
+
+    pub(super) fn by_writes(clause: String) -> Self {
+        Self { mechanism: Mechanism::Writes, clause }
+    }
+}
 
 /// The operation that an event ends, and why it failed, if it did.
-pub(super) fn of_ending(world: &World, kind: &EventKind) -> Option<(OperationId, Option<String>)> {
+pub(super) fn of_ending(world: &World, kind: &EventKind) -> Option<(OperationId, Option<Reason>)> {
     let (operation, reason) = match kind {
-        EventKind::OperationFound { operation, corrupt: true, .. } => (operation, CORRUPT.to_owned()),
-        EventKind::OperationFound { operation, version: None, .. } => (operation, NO_SUCH_FILE.to_owned()),
+        EventKind::OperationFound { operation, corrupt: true, .. } => {
+            (operation, Reason { mechanism: Mechanism::CorruptRead, clause: CORRUPT.to_owned() })
+        }
+        EventKind::OperationFound { operation, version: None, .. } => {
+            (operation, Reason::by_faults(NO_SUCH_FILE.to_owned()))
+        }
         EventKind::OperationDone { operation, .. } | EventKind::OperationFound { operation, .. } => {
             return Some((*operation, None));
         }
         EventKind::OperationRefused { operation, .. } | EventKind::OperationUnknown { operation, .. } => {
-            (operation, world.failure(*operation).map_or_else(|| NO_ANSWER.to_owned(), ToString::to_string))
+            let clause = world.failure(*operation).map_or_else(|| NO_ANSWER.to_owned(), ToString::to_string);
+            (operation, Reason::by_faults(clause))
         }
         _ => return None,
     };
@@ -42,5 +63,6 @@ pub(super) fn of_missing_quorum(world: &World, file: FileId) -> Option<String> {
         .then(|| format!("a write needs {needed} servers, and {running} {are} running"))
 }
 
+const CORRUPT: &str = "a server returns a corrupt copy without noticing";
 const NO_SUCH_FILE: &str = "the responding server does not have the file";
 pub(super) const NO_ANSWER: &str = "the client gets no answer while the audit waits";

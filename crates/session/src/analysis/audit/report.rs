@@ -50,24 +50,23 @@ pub struct HarmDone {
     pub client: Option<ClientId>,
     /// The reason, as a clause.
     pub reason: String,
+    /// How the harm comes about.
+    #[serde(skip)]
+    pub mechanism: Mechanism,
 }
 
-/// The only reason for which a harmed read still gets an answer.
-pub(super) const CORRUPT: &str = "a server returns a corrupt copy without noticing";
-/// How the reason begins for a harm that needs writes in flight.
-pub(super) const IN_FLIGHT: &str = "the client got its ack before enough servers had the write on disk";
-/// How the reason begins for a harm that needs writes after the fault.
-pub(super) const DURING: &str = "clients keep writing while the fault lasts";
-/// The reason for the harm of [`Fault::DelayedRequest`].
-pub(super) const RETRIED: &str =
-    "the client retries without an idempotency key, and the delayed attempt then overwrites its next write";
+/// How a harm comes about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mechanism {
+    /// The faults alone cause it.
+    Faults,
+    /// A read gets an answer, but a corrupt one.
+    CorruptRead,
+    /// It needs writes that are in flight, made during the fault, or retried.
+    Writes,
+}
 
 impl HarmDone {
-    /// This released struct can't gain a field, so the constant that a reason was built from identifies its kind.
-    fn needs_writes(&self) -> bool {
-        [IN_FLIGHT, DURING, RETRIED].iter().any(|kind| self.reason.starts_with(kind))
-    }
-
     /// The harm as a predicate, as in `blocks reads of a.txt for C1 because …`.
     #[must_use]
     pub fn describe(&self) -> String {
@@ -79,12 +78,11 @@ impl HarmDone {
         let plural =
             if matches!(self.harm, Harm::StopsService | Harm::OverloadsService) && files.len() > 1 { "s" } else { "" };
         let whom = client.map_or_else(String::new, |client| format!(" for {client}"));
-        let is_in_flight = self.needs_writes();
-        let what = match reason.as_str() {
-            CORRUPT => "corrupts reads of".to_owned(),
-            _ if is_in_flight && files.len() > 1 => format!("{what} acknowledged writes to"),
-            _ if is_in_flight => format!("{what} an acknowledged write to"),
-            _ => what.to_owned(),
+        let what = match self.mechanism {
+            Mechanism::CorruptRead => "corrupts reads of".to_owned(),
+            Mechanism::Writes if files.len() > 1 => format!("{what} acknowledged writes to"),
+            Mechanism::Writes => format!("{what} an acknowledged write to"),
+            Mechanism::Faults => what.to_owned(),
         };
         format!("{what}{plural} {}{whom} because {reason}", list(files))
     }
@@ -124,7 +122,7 @@ impl Finding {
 }
 
 fn is_in_flight(harms: &[HarmDone]) -> bool {
-    harms.iter().any(HarmDone::needs_writes)
+    harms.iter().any(|done| done.mechanism == Mechanism::Writes)
 }
 
 /// The result of an audit.

@@ -9,10 +9,14 @@ use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, World
 use super::fault::{DELAY_FACTOR, Fault, Topology, delaying};
 use super::harmed::{Harmed, Harms};
 use super::in_flight::WritesInFlight;
-use super::report::{Harm, RETRIED};
+use super::reason::Reason;
+use super::report::Harm;
 use crate::analysis::experiment::settling::settling_limit;
 use crate::analysis::experiment::{Action, Awaited, NOTES, Request, Trial, Write};
 use crate::session::patience::client_timeout_limit;
+
+const RETRIED: &str =
+    "the client retries without an idempotency key, and the delayed attempt then overwrites its next write";
 
 /// How much each round slows the client's links. The delay has to outlast two writes, whatever the links' latency is.
 const SLOW_FACTORS: [u16; 4] = [DELAY_FACTOR, 40, 200, 1_000];
@@ -90,8 +94,9 @@ impl RetryCase {
             Stage::Delivering(files) => {
                 let world = &self.trial.world;
                 let undone = files.iter().filter(|file| lacks_a_write(world, **file));
-                let harm =
-                    |file: &FileId| (Harmed::new(Harm::LosesData, None, world.file_name(*file)), RETRIED.to_owned());
+                let harm = |file: &FileId| {
+                    (Harmed::new(Harm::LosesData, None, world.file_name(*file)), Reason::by_writes(RETRIED.to_owned()))
+                };
                 let harms: Harms = undone.map(harm).collect();
                 if !harms.is_empty() {
                     return ControlFlow::Break(Some((WritesInFlight::after_fault(&self.trial), harms)));

@@ -34,7 +34,6 @@ mod retelling;
 mod role;
 mod schedule;
 mod script;
-mod service_remedy;
 mod settings;
 mod shrink;
 mod small;
@@ -53,7 +52,6 @@ pub use self::database::{
 use self::explorer::{Explored, Explorer, Shard};
 use self::origin::Origin;
 pub use self::remedy::{RemedySearch, SearchRemedy};
-pub use self::service_remedy::ServiceRemedy;
 pub use self::settings::{SearchError, SearchFault, SearchGoal, SearchSettings};
 use self::shrink::Shrinker;
 pub use self::story::CounterexampleStep;

@@ -297,9 +297,9 @@ fn replicas_that_do_not_converge_are_detected() {
 
 #[test]
 fn every_invariant_has_a_name_and_a_sentence_of_its_own() {
-    let names: BTreeSet<&str> = Invariant::ALL.into_iter().map(Invariant::name).collect();
+    let names: BTreeSet<&str> = Invariant::ALL.iter().copied().map(Invariant::name).collect();
     assert_eq!(names.len(), Invariant::ALL.len());
-    for invariant in Invariant::ALL {
+    for &invariant in Invariant::ALL {
         assert_eq!(Invariant::by_name(invariant.name()), Some(invariant));
         assert!(invariant.sentence().ends_with('.'));
     }

@@ -58,12 +58,6 @@ pub struct Service {
 }
 
 impl Service {
-    /// This instance in another mode.
-    #[must_use]
-    pub fn in_mode(self, mode: ServiceMode) -> Self {
-        Self { mode, ..self }
-    }
-
     /// The membership that this instance knows.
     #[must_use]
     pub fn membership(&self) -> &Membership {

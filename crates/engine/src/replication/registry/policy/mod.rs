@@ -276,18 +276,6 @@ impl Policy {
         PolicyChange::PrimaryReplica(crate::replication::protocols::primary_replica::SettingChange::Acks(acks))
     }
 
-    /// Whether a server that stops answering may leave the in-sync set.
-    #[must_use]
-    pub fn silent_servers_leave(&self) -> bool {
-        self.primary_replica.acks.let_silent_servers_leave()
-    }
-
-    /// How many of these servers a failover must reach so that one of them has every acknowledged write.
-    #[must_use]
-    pub fn promises_needed(&self, servers: usize) -> usize {
-        self.primary_replica.acks.promises_needed(servers)
-    }
-
     /// How many lost disks a write with this many acks survives; none if the settings promise nothing.
     #[must_use]
     pub fn disk_losses_survived(&self, acks: usize) -> Option<usize> {

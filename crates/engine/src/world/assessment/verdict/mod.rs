@@ -67,18 +67,6 @@ impl FileEvidence {
         worded(self.assess(Roles::PRIMARY))
     }
 
-    /// The verdict and its reason, given whether clients can read the file.
-    #[must_use]
-    pub fn judge_with(&self, reach: Reach) -> (Verdict, String) {
-        worded(self.assess_reach(Roles::PRIMARY, reach))
-    }
-
-    /// Like [`Self::judge_with`], for a group that needs a majority to serve anything.
-    #[must_use]
-    pub fn judge_with_votes(&self, reach: Reach, votes: Votes) -> (Verdict, String) {
-        worded(self.assess_votes(Roles::ELECTED, reach, votes))
-    }
-
     pub(super) fn assess_reach(&self, roles: Roles, reach: Reach) -> Judgement {
         let (verdict, reason) = self.assess(roles);
         if !matches!(verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable) {

@@ -71,14 +71,6 @@ pub enum RemedyChange {
     },
 }
 
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
-impl RemedyChange {
-    /// The earlier name of the rule [`ControlRemedy::Checksums`].
-    pub const Checksums: Self = Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums));
-    /// The earlier name of the rule [`ControlRemedy::AutomaticFailover`].
-    pub const AutomaticFailover: Self = Self::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover));
-}
-
 impl RemedyChange {
     /// The changes that would alter a run with this policy, cheapest first.
     pub(super) fn candidates(
