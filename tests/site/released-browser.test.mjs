@@ -1,4 +1,4 @@
-// The whole storage of a browser in which a visitor used every part of release 3faa378b.
+// The whole storage of a browser in which a visitor used every part of a release.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -71,7 +71,7 @@ async function openCluster(page, file, title = file) {
 
 async function openRun(page, title) {
   await click(page, "runs");
-  await page.locator(".kept-runs").getByRole("button", { name: `Open ${title}` }).click();
+  await page.locator(".kept-runs").getByRole("button", { name: title instanceof RegExp ? new RegExp(`^Open .*${title.source}`) : `Open ${title}` }).click();
   await page.locator("dialog[open]").waitFor({ state: "detached" });
 }
 
@@ -267,6 +267,34 @@ test("all the work in a released browser opens, continues, and is saved again", 
     await next.close();
   }
   await context.close();
+});
+
+test("the browser of a496fd34 keeps its clusters, its demo, its draft and each student's work", async () => {
+  const page = await visit(`${origin}/blank`, { width: 1440, height: 900 });
+  await page.evaluate(fillStorage, fixture("a496fd34/browser-storage.json"));
+  await page.goto(HOME);
+  await shows(page, "copy-S1-diary.txt", /Zoë’s diary/);
+  await click(page, "share");
+  await says(page.getByRole("dialog"), /As a demo in 2 steps/);
+  await page.keyboard.press("Escape");
+  await speedUp(page);
+  await write(page, "write", "after-diary.txt");
+  await listed(page, "replicarium-free-play", /3 writes/);
+  await page.goto(`${HOME}#/website`);
+  await shows(page, "copy-S1-menu.txt", /Tea and cake/);
+
+  // The visitor wrote thesis.txt in the lab, and then opened an example.
+  await page.goto(`${HOME}?lab`);
+  await openRun(page, /thesis\.txt/);
+  await shows(page, "copy-S2-thesis.txt", /Chapter one/);
+  await page.goto(`${HOME}#/editor`);
+  assert.equal(await page.getByTestId("edit-summary").inputValue(), "One server has the only copy.");
+  for (const student of ["S-1001", "S-1002"]) {
+    await page.goto(`${HOME}?assignment=week-3&student=${student}#/course`);
+    await shows(page, "challenge-lose-an-ok", /1 attempt/);
+  }
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
 });
 
 test("captions from before a rewording come back, and those without a run can be downloaded", async () => {

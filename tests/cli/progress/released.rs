@@ -130,3 +130,15 @@ fn version_2_keeps_each_students_name_tries_and_draft() {
     assert_eq!([&first, &second].map(|one| progress.standing(one, "lose-an-ok").has_passed()), [false, true]);
     assert_eq!(progress.standing(&second, "lose-an-ok").draft().map(|draft| draft.hints), Some(1));
 }
+
+#[test]
+fn a_backup_with_two_students_keeps_the_work_of_each() {
+    let text = include_str!("../../fixtures/released/a496fd34/progress.toml");
+    let progress = read(text);
+    assert_eq!(progress.text(), text);
+    for id in ["S-1001", "S-1002"] {
+        let student = Learner::new(Some("week-3".to_owned()), Some(id.to_owned()));
+        assert_eq!(progress.standing(&student, "lose-an-ok").answers().count(), 1, "{id}");
+    }
+    assert!(progress.standing(&Learner::default(), "size-the-quorums").has_passed());
+}

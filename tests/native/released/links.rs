@@ -8,8 +8,8 @@ use replicarium::world::{Command, Placement};
 use super::runs::{self, RecordedRun, STEP_MS};
 use super::{
     EARLIER_ENGINE, ENGINE_OF_3FAA378B, ENGINE_OF_44D605F6, ENGINE_OF_869D3D05, ENGINE_OF_15777D78, ENGINE_OF_444882F7,
-    ENGINE_OF_C4C281B3, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names, moment, text,
-    timed,
+    ENGINE_OF_A496FD34, ENGINE_OF_C4C281B3, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS,
+    assert_notice_names, moment, text, timed,
 };
 
 fn open(name: &str) -> Session {
@@ -89,6 +89,28 @@ fn a_link_of_c4c281b3_takes_over_one_file() {
 #[test]
 fn links_of_3faa378b_hold_the_same_commands_for_services() {
     check("3faa378b", runs::r3faa378b::runs(), |notice| assert_notice_names(notice, ENGINE_OF_3FAA378B));
+}
+
+#[test]
+fn links_of_a496fd34_keep_the_visitors_files_the_website_and_a_demos_undo() {
+    let own = open("a496fd34/links/own-files.txt");
+    let written = |timed: &TimedCommand| match &timed.command {
+        Command::Write { file, content, .. } => Some(format!("{file}: {}", String::from_utf8_lossy(content.bytes()))),
+        _ => None,
+    };
+    let files: Vec<String> = own.commands().iter().filter_map(written).collect();
+    assert_eq!(files, ["diary.txt: Zoë’s diary\n", "mine.txt: My own words"]);
+    assert_notice_names(own.engine_notice(), ENGINE_OF_A496FD34);
+
+    let website = open("a496fd34/links/website.txt");
+    assert_eq!(website.service_rows()[0].name, "website");
+
+    let demo = open("a496fd34/links/demo-with-undo.txt");
+    assert_eq!((demo.steps().len(), demo.scenario().tries.len()), (2, 1));
+    for session in [own, website, demo] {
+        let saved_again = Session::from_link(&session.to_link()).expect("it opens");
+        assert_eq!(saved_again.trace_hash(), session.trace_hash());
+    }
 }
 
 #[test]

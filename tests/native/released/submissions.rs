@@ -5,8 +5,8 @@ use replicarium::sim::{ServerId, Span, Time};
 use replicarium::world::Command;
 
 use super::{
-    ENGINE_OF_3FAA378B, ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14,
-    assert_notice_names, text,
+    ENGINE_OF_3FAA378B, ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_A496FD34, ENGINE_OF_EAB82651,
+    ENGINE_OF_FDA7DA14, assert_notice_names, text,
 };
 
 fn open(id: &str) -> (Exercise, Submission) {
@@ -79,6 +79,18 @@ fn a_submission_graded_by_the_capacity_of_a_service_gets_the_same_points() {
     let graded = grade(&exercise, &submission).expect("it is graded");
     assert_eq!((submission.revision, graded.score, graded.maximum, graded.passed), (2, 7, 7, true));
     assert_notice_names(submission.engine_notice(), ENGINE_OF_3FAA378B);
+}
+
+#[test]
+fn the_exercises_of_a496fd34_open_and_its_submission_gets_the_same_points() {
+    for entry in std::fs::read_dir(super::fixture("a496fd34/exercises")).expect("the folder is there") {
+        let file = entry.expect("it can be read").file_name().display().to_string();
+        Exercise::parse(&file, &text(&format!("a496fd34/exercises/{file}"))).unwrap_or_else(|error| panic!("{error}"));
+    }
+    let (exercise, submission) = open_of("a496fd34", "size-the-quorums");
+    let graded = grade(&exercise, &submission).expect("it is graded");
+    assert_eq!((submission.revision, graded.score, graded.maximum, graded.passed), (4, 6, 6, true));
+    assert_notice_names(submission.engine_notice(), ENGINE_OF_A496FD34);
 }
 
 #[test]
