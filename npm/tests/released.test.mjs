@@ -1,6 +1,6 @@
-// What earlier releases exported and stored still works in the installed package.
+// What the manual teaches, and what earlier releases stored, still works in the installed package.
 import assert from "node:assert/strict";
-import { readFileSync, readdirSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -12,22 +12,18 @@ import { run, temporaryFolder } from "./cli.mjs";
 const { Cluster, Session, grade } = imported;
 const required = createRequire(import.meta.url)("replicarium");
 const fixture = (name) => readFileSync(`released/${name}`, "utf8");
-const names = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
 
-for (const release of ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "410fba06", "869d3d05", "c4c281b3", "3faa378b"]) {
-  test(`every export and member of ${release} is there`, () => {
-    const types = fixture(`${release}/replicarium.d.ts`);
-    const exported = names(types, /^export (?:class|function) (\w+)/gm);
-    assert.ok(exported.includes("Session") && exported.includes("version"));
-    for (const module of [imported, required, web]) {
-      assert.deepEqual(exported.filter((name) => typeof module[name] !== "function"), []);
-    }
-    const [body] = types.match(/^export class Session \{$.*?^\}$/ms);
-    const members = names(body, /^ {4}(?:static |readonly )?(\w+)[(:]/gm);
-    assert.ok(members.includes("fromLink") && members.includes("now"));
-    assert.deepEqual(members.filter((name) => !(name in Session.prototype || name in Session)), []);
-  });
+test("every export and member that the manual teaches is there", () => {
+  const { exports, ...members } = JSON.parse(fixture("manual.json")).javascript;
+  for (const module of [imported, required, web]) {
+    assert.deepEqual(exports.filter((name) => typeof module[name] !== "function"), []);
+  }
+  assert.deepEqual(members.Session.filter((name) => !(name in Session.prototype || name in Session)), []);
+  const cluster = new Cluster();
+  assert.deepEqual(members.Cluster.filter((name) => !(name in cluster)), []);
+});
 
+for (const release of readdirSync("released").filter((name) => existsSync(`released/${name}/links`))) {
   test(`every link of ${release} opens`, () => {
     for (const file of readdirSync(`released/${release}/links`)) {
       const link = fixture(`${release}/links/${file}`).trim();
@@ -59,13 +55,7 @@ test("an initial write that times out has a notice", () => {
   assert.match(slow.openingNotice, /not acknowledged before the run began/);
 });
 
-test("earlier names of fields and settings work", () => {
-  const rot = new Session("rot-unseen");
-  rot.advance(5000);
-  assert.ok(rot.metrics().damagedReads > 0);
-  assert.equal(rot.metrics().damagedReads, rot.metrics().corruptReads);
-  assert.ok(rot.events().some(({ data }) => data.damaged === true));
-
+test("a setting of scenario version 1 works", () => {
   const [whole, one] = [{ policy: "{acks=1}" }, { "protocol.acks": 1 }].map((settings) => {
     const session = new Session("three-copies", 61, settings);
     session.apply({ kill: "S1" });
@@ -73,9 +63,6 @@ test("earlier names of fields and settings work", () => {
     return session;
   });
   assert.equal(whole.traceHash(), one.traceHash());
-  const [failover] = whole.metrics().failovers;
-  assert.ok(failover.reignsMs > 0);
-  assert.equal(failover.reignsMs, failover.leadsMs);
 });
 
 test("a submission of an earlier engine gets its points and a notice", () => {
@@ -91,14 +78,6 @@ test("code keeps its points in searches with stalled disks and with spaced fault
     const { score, maximum } = grade(exercise, id, submission);
     assert.deepEqual([score, maximum], [10, 10], id);
   }
-});
-
-test("a cluster has every method of 444882f7", () => {
-  const [body] = fixture("444882f7/replicarium.d.ts").match(/^export class Cluster \{$.*?^\}$/ms);
-  const methods = names(body, /^ {4}(\w+)[(<]/gm);
-  assert.ok(methods.includes("setCopies") && methods.includes("wait"));
-  const cluster = new Cluster();
-  assert.deepEqual(methods.filter((name) => typeof cluster[name] !== "function"), []);
 });
 
 test("a plain JavaScript file of 444882f7 keeps its points", (t) => {

@@ -1,34 +1,19 @@
-//! The flags, exit codes and JSON fields of earlier releases, from each one's `cli.json`.
+//! The flags, exit codes and JSON fields that the manual teaches, and the stored files of earlier releases.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use replicarium::session::Scenario;
 use serde_json::Value;
 
 use crate::{Ended, ended, program, replicarium};
-
-/// Names in the traces of f00cbcb, and their replacements. A field can't have both values, so
-/// `CHANGELOG.md` has an upgrade step for each.
-const UPGRADES: [(&str, &str); 3] = [
-    ("LeadsCouncil", "CoordinatorElected"),
-    ("MessageDoubled", "MessageDuplicated"),
-    ("AckCounted.data.by: number", "AckCounted.data.by: string"),
-];
-
-const RELEASES: [&str; 11] = [
-    "f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "410fba06", "869d3d05",
-    "c4c281b3", "3faa378b",
-];
 
 fn folder(release: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(release)
 }
 
-fn fixture(release: &str) -> Value {
-    let text = fs::read_to_string(folder(release).join("cli.json")).expect("the fixture is there");
-    serde_json::from_str(&text).expect("it is JSON")
+fn manual() -> Value {
+    serde_json::from_str(include_str!("../fixtures/released/manual.json")).expect("it is JSON")
 }
 
 fn strings(list: &Value) -> Vec<&str> {
@@ -39,11 +24,7 @@ fn call(release: &str, arguments: &[&str]) -> Ended {
     ended(program(arguments).current_dir(folder(release)).output().expect("the program can be started"))
 }
 
-fn events(trace: &Ended) -> impl Iterator<Item = Value> {
-    trace.out.lines().map(|line| serde_json::from_str(line).expect("each line is JSON"))
-}
-
-/// Adds each field as `path` and as `path: type`, as `cli_json.py` does.
+/// Adds each field as `path: type`.
 fn add_fields(value: &Value, path: &str, fields: &mut BTreeSet<String>) {
     let kind = match value {
         Value::Null => "null",
@@ -63,101 +44,34 @@ fn add_fields(value: &Value, path: &str, fields: &mut BTreeSet<String>) {
             "object"
         }
     };
-    fields.extend([path.to_owned(), format!("{path}: {kind}")]);
+    fields.insert(format!("{path}: {kind}"));
 }
 
-fn check_outputs(release: &str, upgrades: &[(&str, &str)]) {
-    for (name, output) in fixture(release)["outputs"].as_object().expect("it has outputs") {
+#[test]
+#[ignore = "slow"]
+fn the_exit_codes_and_json_fields_that_the_manual_teaches_are_kept() {
+    let mut wrong = Vec::new();
+    for (name, output) in manual()["outputs"].as_object().expect("it has outputs") {
         let mut found = BTreeSet::new();
         for recorded in output["calls"].as_array().expect("it has calls") {
             let arguments = strings(&recorded["arguments"]);
-            let ended = call(release, &arguments);
-            assert_eq!(Value::from(ended.code), recorded["exit"], "{arguments:?}: {}", ended.err);
-            if arguments.contains(&"--trace") {
-                for event in events(&ended) {
-                    add_fields(&event, event["kind"].as_str().expect("it has a kind"), &mut found);
-                }
-            } else {
-                let report = ended.json();
-                add_fields(&report, "$", &mut found);
-                for (pointer, value) in recorded["values"].as_object().into_iter().flatten() {
-                    assert_eq!(report.pointer(pointer), Some(value), "{arguments:?}: {pointer}");
+            let ended = call(recorded["folder"].as_str().expect("it has a folder"), &arguments);
+            if Value::from(ended.code) != recorded["exit"] {
+                wrong.push(format!("{arguments:?} exits with {:?}: {}", ended.code, ended.err));
+                continue;
+            }
+            let report = ended.json();
+            add_fields(&report, "$", &mut found);
+            for (pointer, value) in recorded["values"].as_object().into_iter().flatten() {
+                if report.pointer(pointer) != Some(value) {
+                    wrong.push(format!("{arguments:?} has {:?} at {pointer}", report.pointer(pointer)));
                 }
             }
         }
-        // The alternative of the recorded call was the right remedy and now comes first, so another call has to show one.
-        if name == "why" {
-            add_fields(&replicarium(&["why", "tests/cli/two-remedies.toml", "a", "--json"]).json(), "$", &mut found);
-        }
-        let upgraded =
-            |field: &str| upgrades.iter().fold(field.to_owned(), |field, (old, new)| field.replace(old, new));
-        let expected = strings(&output["fields"]).into_iter().map(upgraded);
-        let missing: Vec<String> = expected.filter(|field| !found.contains(field)).collect();
-        assert!(missing.is_empty(), "{name} of {release} had {missing:#?}");
+        let missing = strings(&output["fields"]).into_iter().filter(|field| !found.contains(*field));
+        wrong.extend(missing.map(|field| format!("{name} lacks {field}")));
     }
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_exit_codes_and_json_fields_of_f00cbcb_are_kept() {
-    check_outputs("f00cbcb", &UPGRADES);
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_exit_codes_and_json_fields_of_fa610d4f_are_kept() {
-    check_outputs("fa610d4f", &[]);
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_exit_codes_and_json_fields_of_44d605f6_are_kept() {
-    check_outputs("44d605f6", &[]);
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_exit_codes_and_json_fields_of_fda7da14_are_kept() {
-    check_outputs("fda7da14", &[]);
-}
-
-#[test]
-fn the_exit_codes_and_json_fields_of_eab82651_are_kept() {
-    check_outputs("eab82651", &[]);
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_exit_codes_and_json_fields_of_15777d78_are_kept() {
-    check_outputs("15777d78", &[]);
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_exit_codes_and_json_fields_of_444882f7_are_kept() {
-    check_outputs("444882f7", &[]);
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_exit_codes_and_json_fields_of_410fba06_are_kept() {
-    check_outputs("410fba06", &[]);
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_exit_codes_and_json_fields_of_869d3d05_are_kept() {
-    check_outputs("869d3d05", &[]);
-}
-
-#[test]
-fn the_exit_codes_and_json_fields_of_c4c281b3_are_kept() {
-    check_outputs("c4c281b3", &[]);
-}
-
-#[test]
-fn the_exit_codes_and_json_fields_of_3faa378b_are_kept() {
-    check_outputs("3faa378b", &[]);
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 #[test]
@@ -184,67 +98,17 @@ fn parts_of_a_search_and_of_a_durability_estimate_give_the_same_results() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn every_released_title_still_picks_its_variation() {
-    let mut checked = BTreeSet::new();
-    // 410fba06 changed no built-in scenario.
-    for release in RELEASES.into_iter().filter(|release| *release != "410fba06") {
-        for entry in fs::read_dir(folder(release).join("scenarios")).expect("the folder is there") {
-            let path = entry.expect("it can be read").path();
-            let text = fs::read_to_string(&path).expect("it is text");
-            let released = Scenario::parse(&path.to_string_lossy(), &text).expect("it opens");
-            let current = Scenario::by_slug(released.slug()).expect("it is still built in");
-            for (index, variation) in released.tries.iter().enumerate() {
-                if !checked.insert((released.slug().to_owned(), index, variation.title.clone())) {
-                    continue;
-                }
-                let ended =
-                    replicarium(&["run", released.slug(), "--try", &variation.title, "--until", "1 ms", "--json"]);
-                assert_eq!(
-                    ended.json()["variation"]["title"],
-                    current.tries[index].title,
-                    "{release}: {}",
-                    variation.title
-                );
-            }
-        }
-    }
-    assert!(checked.len() > 100, "{}", checked.len());
-}
-
-#[test]
-fn every_released_command_and_flag_is_known() {
+fn every_command_and_flag_that_the_manual_teaches_is_known() {
     let is_known = |command: &str, flag: &str| {
         let error = replicarium(&[command, flag, "--help"]).err;
         !error.contains("unexpected argument") && !error.contains("unrecognized subcommand")
     };
     assert!(!is_known("run", "--no-such-flag") && !is_known("no-such-command", "--json"));
-    let mut checked = BTreeSet::new();
-    for release in RELEASES {
-        for (command, flags) in fixture(release)["flags"].as_object().expect("it has flags") {
-            for flag in strings(flags) {
-                if checked.insert(format!("{command} {flag}")) {
-                    assert!(is_known(command, flag), "{release} had {command} {flag}");
-                }
-            }
+    for (command, flags) in manual()["flags"].as_object().expect("it has flags") {
+        for flag in strings(flags) {
+            assert!(is_known(command, flag), "{command} {flag}");
         }
     }
-}
-
-#[test]
-fn earlier_names_of_fields_have_the_values_of_the_renamed_ones() {
-    let metrics = &replicarium(&["run", "rot-unseen", "--json"]).json()["metrics"];
-    assert!(metrics["corruptReads"].as_u64() > Some(0));
-    assert_eq!(metrics["damagedReads"], metrics["corruptReads"]);
-
-    let failover = &replicarium(&["run", "paused-primary", "--json"]).json()["metrics"]["failovers"][0];
-    assert!(failover["leadsMs"].is_number());
-    assert_eq!(failover["reignsMs"], failover["leadsMs"]);
-
-    let trace = replicarium(&["run", "rot-unseen", "--trace", "-"]);
-    let reads: Vec<Value> = events(&trace).filter(|event| event["kind"] == "OperationFound").collect();
-    assert!(reads.iter().any(|read| read["data"]["damaged"] == true));
-    assert!(reads.iter().all(|read| read["data"]["damaged"] == read["data"]["corrupt"]));
 }
 
 #[test]

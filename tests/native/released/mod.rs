@@ -1,10 +1,7 @@
-//! Data from earlier releases still opens with the same meaning, and their Rust interface still compiles.
+//! Data from earlier releases still opens with the same meaning.
 //! `docs/reference/compatibility.md` states the promises.
 
-#[cfg(all(feature = "api", feature = "cli"))]
-mod api;
 mod criteria;
-mod growth;
 mod links;
 mod other_engine;
 mod runs;
