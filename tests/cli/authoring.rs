@@ -4,8 +4,8 @@ use std::fs;
 
 use crate::{replicarium, replicarium_reading, scratch};
 
-/// The same text as various editors and word processors save it, each with the expected note.
-fn saved_variants(text: &str) -> [(Vec<u8>, &'static str); 4] {
+/// The same text in another encoding or from a word processor, each with the cause that its error must name.
+fn unreadable_variants(text: &str) -> [(Vec<u8>, &'static str); 4] {
     let mut is_open = false;
     let curly = |letter| {
         is_open ^= letter == '"';
@@ -18,15 +18,15 @@ fn saved_variants(text: &str) -> [(Vec<u8>, &'static str); 4] {
         }
     };
     [
-        (format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect(), "is saved as UTF-16"),
-        (text.chars().map(|letter| u8::try_from(letter).expect("it is Latin-1")).collect(), "is saved as Windows-1252"),
+        (text.encode_utf16().flat_map(u16::to_le_bytes).collect(), "line 1: this is not UTF-8 text"),
+        (text.chars().map(|letter| u8::try_from(letter).expect("it is Latin-1")).collect(), "this is not UTF-8 text"),
         (text.chars().map(curly).collect::<String>().into_bytes(), "has curly quotes"),
-        (text.replace(" =", "\u{a0}=").into_bytes(), "has no-break spaces"),
+        (text.replace(" =", "\u{a0}=").into_bytes(), "has a no-break space"),
     ]
 }
 
 #[test]
-fn a_scenario_and_a_submission_mean_the_same_however_they_are_saved() {
+fn a_scenario_and_a_submission_mean_the_same_in_unicode_and_are_otherwise_refused_with_the_cause() {
     let scenario = "version = 2\ntitle = \"Été\"\nuntil = \"1 s\"\n[[at]]\ntime = \"300 ms\"\nkill = \"S1\"\n";
     let submission = "submission = 1\nexercise = \"lose-an-ok\"\nrevision = 1\nengine = \"0.1.0\"\nseed = 61\n\
                       name = \"Étudiant 1\"\n[[at]]\ntime = \"338 ms\"\nkill = \"S1\"\n";
@@ -38,11 +38,18 @@ fn a_scenario_and_a_submission_mean_the_same_however_they_are_saved() {
         fs::write(&path, text).unwrap();
         let clean = replicarium(arguments);
         assert!(clean.out.contains(name), "{}{}", clean.out, clean.err);
-        for (bytes, said) in saved_variants(text) {
+        fs::write(&path, format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>())
+            .unwrap();
+        assert_eq!(replicarium(arguments).out, clean.out);
+        for (bytes, cause) in unreadable_variants(text) {
             fs::write(&path, bytes).unwrap();
             let ended = replicarium(arguments);
-            assert_eq!((ended.code, &ended.out), (clean.code, &clean.out), "{said}: {}", ended.err);
-            assert!(ended.err.lines().any(|line| line.starts_with("note: ") && line.contains(said)), "{}", ended.err);
+            assert!(
+                ended.code != Some(0) && (ended.out.clone() + &ended.err).contains(cause),
+                "{}{}",
+                ended.out,
+                ended.err
+            );
         }
     }
 }

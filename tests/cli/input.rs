@@ -124,7 +124,7 @@ fn folders_and_binary_files_are_rejected() {
     fs::write(&path, [0xff, 0xfe, 0x00]).unwrap();
     let bytes = replicarium(&["run", path.to_str().unwrap()]);
     assert!(
-        bytes.refusal().starts_with(&format!("the scenario \"{}\" is not a text file", path.display())),
+        bytes.refusal().starts_with(&format!("the scenario \"{}\", line 1: this is not UTF-8 text", path.display())),
         "{}",
         bytes.err
     );

@@ -7,7 +7,7 @@ use replicarium_course::{
     COURSE_FILE, EXERCISE_SIZE_LIMIT_BYTES, Exercise, REVISIONS_FOLDER, revision_name, short_name,
 };
 use replicarium_engine::text::quoted;
-use replicarium_scenario::Decoded;
+use replicarium_scenario::decode_text;
 use strsim::normalized_damerau_levenshtein;
 
 use crate::host::Host;
@@ -151,15 +151,8 @@ pub fn read_bytes(host: &dyn Host, path: &Path, limit: usize) -> Result<Vec<u8>>
     Ok(bytes)
 }
 
-/// The text of a TOML file, however its editor saved it.
 pub fn read_text(host: &dyn Host, path: &Path, limit: usize) -> Result<String> {
-    let name = quoted_path(path);
-    let decoded = Decoded::from_bytes(&read_bytes(host, path, limit)?);
-    let decoded = decoded.with_context(|| format!("{name} is not text; save it as plain text"))?;
-    if let Some(note) = decoded.note(&name) {
-        host.note(&note);
-    }
-    Ok(decoded.text)
+    Ok(decode_text(&quoted_path(path), &read_bytes(host, path, limit)?)?)
 }
 
 /// Tells the teacher if the version of the exercise's file weakens its checks.

@@ -32,7 +32,6 @@ mod search;
 mod suggest;
 mod sweep;
 mod table;
-mod text_file;
 mod usage;
 mod value;
 mod why;

@@ -111,7 +111,7 @@ impl Choice {
         if bytes.len() > SCENARIO_SIZE_LIMIT_BYTES && str::from_utf8(&bytes).ok().and_then(link::in_text).is_none() {
             bail!("{} exceeds the size limit of {SCENARIO_SIZE_LIMIT_BYTES} bytes", self.source());
         }
-        crate::text_file::decode(host, &bytes, &self.source())
+        Ok(replicarium_scenario::decode_text(&self.source(), &bytes)?)
     }
 
     /// The command that repeats a run, without `--seed`.

@@ -59,7 +59,6 @@ mod shell;
 mod spacetime;
 mod stage;
 mod startup;
-mod text_file;
 mod time;
 mod undo_history;
 mod violations;

@@ -52,7 +52,7 @@ pub use sections::stage_part::StagePart;
 pub use sections::step::{Highlight, StepEvent, StepMoment, StoryStep};
 pub use sections::tries::Try;
 pub use syntax::document::Override;
-pub use syntax::encoding::Decoded;
+pub use syntax::encoding::{NotText, decode_text};
 pub use syntax::keywords::{Health, ServiceVerdictLabel, StatusLabel, VerdictLabel};
 pub use syntax::legacy::modern_key;
 pub use timed_command::TimedCommand;

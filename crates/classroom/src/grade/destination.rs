@@ -31,6 +31,6 @@ fn is_submission(host: &dyn Host, path: &Path) -> bool {
     host.mark_unused(path);
     let name = path.to_string_lossy();
     let is_archive = has_extension(&name, "zip") && bytes.starts_with(b"PK");
-    let (content, _) = Content::read(&name, metadata.size, &bytes);
+    let content = Content::read(&name, metadata.size, &bytes);
     is_archive || bytes.starts_with(b"%PDF") || !matches!(content, Content::Other(_))
 }

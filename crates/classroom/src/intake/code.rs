@@ -1,6 +1,5 @@
 //! Plain JavaScript files, from students who use their own editor.
 
-use replicarium_scenario::Decoded;
 use replicarium_scenario::embedding::with_lf;
 
 use crate::text::has_extension;
@@ -18,8 +17,8 @@ impl Code {
     }
 
     /// `None` for a script that is no protocol, such as a test or a configuration in the student's repository.
-    pub(super) fn read(bytes: &[u8]) -> Option<Self> {
-        let source = with_lf(&Decoded::verbatim(bytes)?.text).into_owned();
+    pub(super) fn read(text: &str) -> Option<Self> {
+        let source = with_lf(text).into_owned();
         source.contains("onRequest").then_some(Self { source, task: None })
     }
 }

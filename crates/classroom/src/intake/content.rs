@@ -2,7 +2,7 @@
 
 use replicarium_course::{CourseSubmission, Provenance, SUBMISSION_SIZE_LIMIT_BYTES, Submission};
 use replicarium_engine::text::quoted;
-use replicarium_scenario::Decoded;
+use replicarium_scenario::decode_text;
 
 use super::code::Code;
 
@@ -40,9 +40,8 @@ pub fn bytes_to_read(size: u64) -> usize {
 }
 
 impl Content {
-    /// The content, and a note if a submission was saved in an unusual way.
-    pub fn read(name: &str, size: u64, bytes: &[u8]) -> (Self, Option<String>) {
-        let other = |what: &str| (Self::Other(format!("{} {what}; {CURE}", quoted(name))), None);
+    pub fn read(name: &str, size: u64, bytes: &[u8]) -> Self {
+        let other = |what: &str| Self::Other(format!("{} {what}; {CURE}", quoted(name)));
         let start = bytes[..bytes.len().min(SIGNATURE_BYTES)].trim_ascii_start().to_ascii_lowercase();
         if let Some((_, kind)) = SIGNATURES.iter().find(|(signature, _)| start.starts_with(signature)) {
             return other(&format!("is {kind}, not a submission"));
@@ -50,35 +49,41 @@ impl Content {
         if size.max(bytes.len() as u64) > SUBMISSION_SIZE_LIMIT_BYTES as u64 {
             return other(&format!("has more than {SUBMISSION_SIZE_LIMIT_BYTES} bytes, the limit for a submission"));
         }
-        let Some(decoded) = Decoded::from_bytes(bytes) else { return other("is not a text file") };
-        if decoded.text.trim().is_empty() {
+        let text = match decode_text(&quoted(name), bytes) {
+            Ok(text) => text,
+            Err(error) if has_key(&String::from_utf8_lossy(bytes), "exercise") => {
+                return Self::Invalid(error.to_string());
+            }
+            Err(error) => return Self::Other(error.to_string()),
+        };
+        if text.trim().is_empty() {
             return other("is empty");
         }
-        let has_key = |key: &str| {
-            let values = decoded.text.lines().filter_map(|line| line.trim_start().strip_prefix(key));
-            values.map(str::trim_start).any(|rest| rest.starts_with('='))
-        };
-        if has_key("progress") && !has_key("submission") && !Code::is_named(name) {
-            return match CourseSubmission::read(name, &decoded.text) {
-                Ok(course) => (Self::Course(course), decoded.note(&quoted(name))),
-                Err(error) => (Self::Invalid(error.to_string()), None),
+        if has_key(&text, "progress") && !has_key(&text, "submission") && !Code::is_named(name) {
+            return match CourseSubmission::read(name, &text) {
+                Ok(course) => Self::Course(course),
+                Err(error) => Self::Invalid(error.to_string()),
             };
         }
-        match Submission::read_with_provenance(name, &decoded.text) {
-            Ok((submission, provenance)) => {
-                (Self::Submission(Box::new(submission), provenance), decoded.note(&quoted(name)))
-            }
-            Err(_) if Code::is_named(name) => match Code::read(bytes) {
-                Some(code) => (Self::Code(code), None),
-                None => (
-                    Self::Other(format!("{} is not a protocol, because it has no function onRequest", quoted(name))),
-                    None,
-                ),
+        match Submission::read_with_provenance(name, &text) {
+            Ok((submission, provenance)) => Self::Submission(Box::new(submission), provenance),
+            Err(_) if Code::is_named(name) => match Code::read(&text) {
+                Some(code) => Self::Code(code),
+                None => {
+                    Self::Other(format!("{} is not a protocol, because it has no function onRequest", quoted(name)))
+                }
             },
-            Err(error) if has_key("submission") || has_key("exercise") => (Self::Invalid(error.to_string()), None),
-            Err(error) => (Self::Other(format!("{} is not a submission ({error}); {CURE}", quoted(name))), None),
+            Err(error) if has_key(&text, "submission") || has_key(&text, "exercise") => {
+                Self::Invalid(error.to_string())
+            }
+            Err(error) => Self::Other(format!("{} is not a submission ({error}); {CURE}", quoted(name))),
         }
     }
+}
+
+fn has_key(text: &str, key: &str) -> bool {
+    let values = text.lines().filter_map(|line| line.trim_start().strip_prefix(key));
+    values.map(str::trim_start).any(|rest| rest.starts_with('='))
 }
 
 /// Whether an operating system or a tool leaves files or folders of this name behind.

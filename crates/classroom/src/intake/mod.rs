@@ -245,12 +245,9 @@ impl Collector<'_> {
         match read(bytes_to_read(size)) {
             Ok(bytes) => {
                 intake.count(0, bytes.len(), limits)?;
-                let (mut content, note) = Content::read(place.name(), size, &bytes);
+                let mut content = Content::read(place.name(), size, &bytes);
                 if let Content::Code(code) = &mut content {
                     code.task = named_task(&place.parts, self.tasks);
-                }
-                if let Some(note) = note {
-                    self.host.note(&note);
                 }
                 let is_report = matches!(content, Content::Other(_)) && is_report(&bytes, self.is_worksheet);
                 intake.uploads.push(Upload { place, content, is_report });

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use replicarium_engine::text::quoted;
-use replicarium_scenario::Decoded;
+use replicarium_scenario::decode_text;
 use unicode_normalization::UnicodeNormalization as _;
 
 use super::worksheet::{self, Wording};
@@ -95,9 +95,9 @@ struct Header<'a> {
 
 impl Roster {
     pub fn read(file: &str, bytes: &[u8]) -> Result<Self> {
-        let decoded =
-            Decoded::from_bytes(bytes).with_context(|| format!("{file} is not text; save the roster as CSV"))?;
-        let text = decoded.text.replace("\r\n", "\n").replace('\r', "\n");
+        let text =
+            decode_text(file, bytes).map_err(|error| anyhow::anyhow!("{error}, which Excel calls “CSV UTF-8”"))?;
+        let text = text.replace("\r\n", "\n").replace('\r', "\n");
         let (delimiter, at) = find_header(&text).with_context(|| {
             format!(
                 "{file} has no header row; begin the roster with the names of its columns, such as name,id,email, \

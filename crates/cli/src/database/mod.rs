@@ -11,7 +11,7 @@ use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use replicarium_engine::sim::Span;
 use replicarium_report::DatabaseReport;
-use replicarium_scenario::{Decoded, Scenario};
+use replicarium_scenario::{Scenario, decode_text};
 use replicarium_session::analysis::{DatabaseFailure, DatabaseSearch};
 use replicarium_systems::{Configuration, FILE_BYTES_LIMIT, Reading, System, read_files};
 
@@ -138,9 +138,6 @@ fn read(host: &dyn Host, path: &Path) -> Result<Input> {
         host.open_input(path).and_then(|source| source.take(FILE_BYTES_LIMIT as u64 + 1).read_to_end(&mut bytes));
     let size = size.with_context(|| format!("{name} can't be read"))?;
     ensure!(size <= FILE_BYTES_LIMIT, "{name} is larger than {FILE_BYTES_LIMIT} bytes; pass only configuration files");
-    let decoded = Decoded::verbatim(&bytes).with_context(|| format!("{name} is not a text file"))?;
-    if let Some(note) = decoded.note(&name) {
-        host.note(&note);
-    }
-    Ok(Input { name, text: decoded.text })
+    let text = decode_text(&name, &bytes)?;
+    Ok(Input { name, text })
 }

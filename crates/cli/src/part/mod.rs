@@ -21,7 +21,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use miniz_oxide::{deflate, inflate};
 use replicarium_engine::text::quoted;
-use replicarium_scenario::Decoded;
+use replicarium_scenario::decode_text;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -83,14 +83,9 @@ impl Part {
     fn read(host: &dyn Host, path: &Path) -> Result<Self> {
         let name = path.display().to_string();
         let bytes = read_bytes(host, path).with_context(|| format!("{name} can't be read"))?;
-        let text = match String::from_utf8(bytes) {
-            Ok(text) if !text.contains('\0') => Some(text),
-            // Windows PowerShell redirects output as UTF-16.
-            Ok(text) => Decoded::from_bytes(text.as_bytes()).map(|decoded| decoded.text),
-            Err(error) => Decoded::from_bytes(error.as_bytes()).map(|decoded| decoded.text),
-        };
+        let text = decode_text(&name, &bytes).ok();
         let text = text.with_context(|| format!("{name} is damaged or is not a part, as it is not text; {RERUN}"))?;
-        Self::parse(name, text.trim_start_matches('\u{feff}'))
+        Self::parse(name, &text)
     }
 
     fn parse(name: String, text: &str) -> Result<Self> {

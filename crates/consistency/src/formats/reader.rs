@@ -59,7 +59,7 @@ impl Reader {
     /// # Errors
     /// As for [`super::read`].
     pub fn finish(mut self) -> Result<HistoryFile, ReadError> {
-        self.decoder.finish(&mut self.unread);
+        self.decoder.decode(&[], &mut self.unread);
         self.parse(true).map_err(|error| self.explain(error))?;
         let is_jepsen = self.is_jepsen();
         let file = match self.parser {

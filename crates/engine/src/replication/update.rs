@@ -1,7 +1,6 @@
 //! An update, its position in a log, and the copy of a file that it produces.
 
 use core::fmt;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::Content;
-use replicarium_scenario::{Decoded, Scenario};
+use replicarium_scenario::{Scenario, decode_text};
 
 /// A file that may become the running scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -12,8 +12,6 @@ pub(crate) struct Candidate {
     pub(crate) content: Content,
     /// The scenario, or an error message with the line and field.
     pub(crate) read: Result<Arc<Scenario>, String>,
-    /// A note about an unusual encoding.
-    pub(crate) note: Option<String>,
     /// Whether it was dropped like any other file, so that it may be stored as data instead.
     pub(crate) may_be_stored: bool,
 }
@@ -21,18 +19,18 @@ pub(crate) struct Candidate {
 impl Candidate {
     /// A file that was chosen as a scenario.
     pub(crate) fn chosen(name: String, bytes: &[u8]) -> Self {
-        let decoded = Decoded::from_bytes(bytes);
-        let note = decoded.as_ref().and_then(|decoded| decoded.note(&name)).map(|note| format!("{note}."));
-        let read = match decoded {
-            Some(decoded) => Scenario::parse(&name, &decoded.text).map(Arc::new).map_err(|error| format!("{error}.")),
-            None => Err(format!("{name} is not a text file. Save it as plain text.")),
+        let read = match decode_text(&name, bytes) {
+            Ok(text) => Scenario::parse(&name, &text).map(Arc::new).map_err(|error| format!("{error}.")),
+            Err(error) => Err(format!("{error}.")),
         };
-        Self { name, content: Content::new(bytes), read, note, may_be_stored: false }
+        Self { name, content: Content::new(bytes), read, may_be_stored: false }
     }
 
     /// A dropped file, if it looks like a scenario.
     pub(crate) fn dropped(name: &str, bytes: &[u8]) -> Option<Self> {
-        let is_meant = Decoded::from_bytes(bytes).is_some_and(|decoded| Scenario::is_meant(name, &decoded.text));
+        // A scenario in another encoding gets its error too.
+        let text = decode_text(name, bytes).unwrap_or_else(|_| String::from_utf8_lossy(bytes).into_owned());
+        let is_meant = Scenario::is_meant(name, &text);
         is_meant.then(|| Self { may_be_stored: true, ..Self::chosen(name.to_owned(), bytes) })
     }
 }
@@ -42,13 +40,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_encoding_is_read_with_a_note_and_binary_is_refused() {
+    fn a_scenario_in_another_encoding_is_refused_with_its_line() {
         let candidate =
             Candidate::dropped("slow.toml", b"version = 2\ntitle = \"\xc9t\xe9\"").expect("it is a scenario");
-        assert_eq!(candidate.read.map(|scenario| scenario.title.clone()), Ok("Été".to_owned()));
-        assert_eq!(candidate.note.as_deref(), Some("slow.toml is saved as Windows-1252; it was read as plain text."));
-        let picture = Candidate::chosen("slow.toml".to_owned(), b"\x89PNG\r\n\x1a\n");
-        assert_eq!(picture.read, Err("slow.toml is not a text file. Save it as plain text.".to_owned()));
+        assert!(candidate.read.is_err_and(|error| error.starts_with("slow.toml, line 2: this is not UTF-8 text")));
     }
 
     #[test]

@@ -64,7 +64,7 @@ pub(crate) enum CourseAct {
     /// Downloads the progress.
     Export,
     Import(Vec<web_sys::File>),
-    Imported(Result<Vec<u8>, String>),
+    Imported(String, Result<Vec<u8>, String>),
     /// Toggles the confirmation (`false`), or erases the progress (`true`).
     Erase(bool),
     /// Opens files as a course, with the name of their folder if they came in one.

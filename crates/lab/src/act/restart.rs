@@ -27,11 +27,6 @@ pub(crate) enum RestartAct {
     /// Restarts with this many copies of the file of this name.
     WithCopies(String, CopyCount),
     WithSeed(u64),
-    /// Runs a file from the file picker. The note is about its encoding.
-    FromChosenFile {
-        scenario: Arc<Scenario>,
-        note: Option<String>,
-    },
     /// Restarts with these keys and values, and sends a message if that succeeds.
     WithPolicy {
         changes: Vec<(String, String)>,

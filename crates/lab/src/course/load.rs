@@ -97,5 +97,5 @@ async fn read(file: &str, answer: &Response) -> Result<String, LoadError> {
             return Err(format!("{file}: expected at most {EXERCISE_SIZE_LIMIT_BYTES} bytes").into());
         }
     }
-    Ok(crate::text_file::decode(file, &bytes)?.text)
+    Ok(replicarium_scenario::decode_text(file, &bytes).map_err(|error| error.to_string())?)
 }

@@ -25,9 +25,6 @@ fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -
     html! {
         <Modal key="scenario-file" is_foreign=true title={format!("{} is a scenario", candidate.name)} act={act.clone()}>
             <p data-testid="scenario-offer"><b>{ scenario.title() }</b><br />{ &scenario.teaches }</p>
-            if let Some(note) = &candidate.note {
-                <p class="note">{ note }</p>
-            }
             <p class="note">{ "Opening it replaces the current run. You can also store it in the cluster as an ordinary file." }</p>
             <div class="modal-actions">
                 { store(candidate, act) }

@@ -271,10 +271,8 @@ impl Component for Editor {
 
 impl Editor {
     fn load(&mut self, ctx: &Context<Self>, file: &str, bytes: &[u8]) -> Result<(), String> {
-        let decoded = crate::text_file::decode(file, bytes)?;
-        let draft = Draft::open(file, &decoded.text)?;
-        let note = decoded.note(file).map_or_default(|note| format!(" {note}."));
-        self.replace(ctx, draft, format!("Opened {file}.{note}"));
+        let text = replicarium_scenario::decode_text(file, bytes).map_err(|error| error.to_string())?;
+        self.replace(ctx, Draft::open(file, &text)?, format!("Opened {file}."));
         Ok(())
     }
 

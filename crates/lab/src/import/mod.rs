@@ -7,7 +7,7 @@ use gloo::file::futures::read_as_bytes;
 use replicarium_engine::sim::Content;
 use replicarium_player::privacy::disk_files;
 use replicarium_player::view::update::{self, Retry};
-use replicarium_scenario::Decoded;
+use replicarium_scenario::decode_text;
 
 use crate::act::candidate::Candidate;
 use crate::act::course::CourseAct;
@@ -97,7 +97,7 @@ fn open_chosen(name: String, bytes: &[u8], dialog: Option<&Dialog>, out: &mut Ef
     }
     let candidate = Candidate::chosen(name, bytes);
     match candidate.read {
-        Ok(scenario) => out.send(Act::Restart(RestartAct::FromChosenFile { scenario, note: candidate.note })),
+        Ok(scenario) => out.send(Act::Restart(RestartAct::FromFile(scenario))),
         Err(_) => present(candidate, dialog, out),
     }
 }
@@ -115,7 +115,7 @@ fn present(candidate: Candidate, dialog: Option<&Dialog>, out: &mut Effects) {
 }
 
 fn submission_text(bytes: &[u8]) -> Option<String> {
-    Decoded::from_bytes(bytes).map(|decoded| decoded.text).filter(|text| is_submission(text))
+    decode_text("", bytes).ok().filter(|text| is_submission(text))
 }
 
 /// Whether a text has a `submission` field before its first table.

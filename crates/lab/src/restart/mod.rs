@@ -42,8 +42,7 @@ pub(crate) fn update(act: RestartAct, session: &Session, original_seed: u64, loc
                 out.focus("[data-testid=write-open]");
             });
         }
-        RestartAct::FromFile(scenario) => from_file(&scenario, None, starter(session), out),
-        RestartAct::FromChosenFile { scenario, note } => from_file(&scenario, note, starter(session), out),
+        RestartAct::FromFile(scenario) => from_file(&scenario, starter(session), out),
         RestartAct::Variation(number) => match session.scenario().varied(number) {
             Ok(scenario) => variation(scenario, original_seed, out),
             Err(error) => out.error(format!("This can't be tried here: {}.", error.message)),
@@ -65,7 +64,7 @@ fn start_entry(session: Session, out: &mut Effects) {
     out.send(Act::SavedRuns(SavedRunsAct::Begin(Box::new(session))));
 }
 
-fn from_file(scenario: &Arc<Scenario>, note: Option<String>, start: Start, out: &mut Effects) {
+fn from_file(scenario: &Arc<Scenario>, start: Start, out: &mut Effects) {
     let advice = scenario.advice().map_or_default(|advice| format!(" It uses an older format: {advice}."));
     let message = format!("Now running the scenario from {}.{advice}", scenario.file_name());
     out.open(scenario.title(), Opening::new(scenario, scenario.seed), move |opened, out| {
@@ -73,7 +72,7 @@ fn from_file(scenario: &Arc<Scenario>, note: Option<String>, start: Start, out: 
         out.push(Effect::HideDialog);
         start(opened.session, out);
         out.push(Effect::ShowFirstStep);
-        out.info([Some(message), note, chaos].into_iter().flatten().collect::<Vec<_>>().join(" "));
+        out.info([Some(message), chaos].into_iter().flatten().collect::<Vec<_>>().join(" "));
     });
 }
 

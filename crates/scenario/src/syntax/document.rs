@@ -12,7 +12,7 @@ use toml::de::{DeArray, DeTable, DeValue};
 use crate::error::{Problem, ScenarioError, ScenarioPlace};
 use crate::syntax::deserializer::{self, ReadError, one_line};
 use crate::syntax::legacy::{modern_key, modernise, modernise_override};
-use crate::syntax::{encoding, line_ends, names};
+use crate::syntax::{line_ends, names};
 use crate::system;
 
 /// A setting that overrides the file's own: a key such as `protocol.acks` and a value such as `none`.
@@ -86,7 +86,7 @@ impl<'a> Document<'a> {
         let mut root = line_ends::parse(source).map_err(|error| {
             let place = error.span().map_or(ScenarioPlace::Whole, |span| line(source, span.start));
             let text = if let ScenarioPlace::Line(number) = place { source.lines().nth(number - 1) } else { None };
-            let cause = text.and_then(encoding::typography).map_or_default(|cause| format!("; {cause}"));
+            let cause = text.and_then(typography_hint).map_or_default(|cause| format!("; {cause}"));
             let message = format!("invalid TOML: {}{cause}", one_line(error.message()));
             ScenarioError { file: file.to_owned(), place, field: String::new(), message }
         })?;
@@ -391,4 +391,15 @@ fn entry_of<'t, 'a>(
     let made = empty();
     let key = Spanned::new(made.span(), Cow::Owned(name.to_owned()));
     table.entry(key).or_insert(made)
+}
+
+/// Word processors put characters into a line that TOML doesn't accept.
+fn typography_hint(line: &str) -> Option<&'static str> {
+    if line.contains(['“', '”', '„', '‘', '’', '‚']) {
+        Some("the line has curly quotes; TOML needs straight ones (\")")
+    } else if line.contains(['\u{a0}', '\u{2007}', '\u{202f}']) {
+        Some("the line has a no-break space; replace it with an ordinary space")
+    } else {
+        None
+    }
 }

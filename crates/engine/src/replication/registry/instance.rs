@@ -193,7 +193,7 @@ impl Instance {
     /// The copy of a file on the disk.
     #[must_use]
     pub fn copy_on_disk(&self, file: FileId) -> Option<&Copy> {
-        with_member!(self, member => member.files_on_disk())?.get(file)
+        with_member!(self, member => member.files_on_disk())?.get(&file)
     }
 
     /// What the disk has of a file.

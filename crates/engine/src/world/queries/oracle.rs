@@ -123,7 +123,7 @@ impl Oracle for World {
 
     fn copies_in_memory(&self, server: ServerId, group: GroupId) -> Vec<(FileId, &Copy)> {
         let instance = self.cluster.servers.instance(server, group).filter(|instance| instance.is_started());
-        let files = instance.and_then(Instance::files).into_iter().flatten();
+        let files = instance.and_then(Instance::files).into_iter().flat_map(crate::replication::FileMap::iter);
         files.map(|(file, copy)| (*file, copy)).collect()
     }
 

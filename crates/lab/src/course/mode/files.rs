@@ -10,7 +10,7 @@ use crate::browser::files;
 use crate::course::CourseAct;
 use crate::course::source::{Source, with_built_in};
 use crate::effect::Effects;
-use crate::{import, text_file};
+use crate::import;
 
 pub(super) fn read(folder: Option<String>, mut list: Vec<web_sys::File>, out: &mut Effects) {
     list.retain(|file| file.name().to_ascii_lowercase().ends_with(".toml"));
@@ -31,7 +31,7 @@ async fn read_texts(list: Vec<web_sys::File>) -> Result<Vec<(String, String)>, S
         let name = file.name();
         let bytes =
             read_as_bytes(&Blob::from(file)).await.map_err(|error| format!("{name} could not be read: {error}"))?;
-        let text = text_file::decode(&name, &bytes)?.text;
+        let text = replicarium_scenario::decode_text(&name, &bytes).map_err(|error| error.to_string())?;
         texts.push((name, text));
     }
     with_built_in(texts).await

@@ -120,9 +120,9 @@ impl CourseMode {
             (CourseAct::Erase(true), Some(course)) => course.erase(out),
             (CourseAct::Export, Some(course)) => course.export_progress(out),
             (CourseAct::Import(list), Some(_)) => {
-                import::read(list, |_, read| Act::Course(CourseAct::Imported(read)), out);
+                import::read(list, |name, read| Act::Course(CourseAct::Imported(name, read)), out);
             }
-            (CourseAct::Imported(read), Some(course)) => course.import_progress(read, out),
+            (CourseAct::Imported(name, read), Some(course)) => course.import_progress(&name, read, out),
             (CourseAct::HandInAll(delivery), Some(course)) => course.deliver_all(delivery, out),
             (CourseAct::DownloadUnreadable, Some(course)) => course.download_unreadable(),
             (CourseAct::DeleteUnreadable, Some(course)) => course.delete_unreadable(out),

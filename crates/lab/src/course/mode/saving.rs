@@ -4,7 +4,7 @@ use replicarium_course::Submission;
 use replicarium_course::progress::{Progress, StoredProgress};
 use replicarium_engine::sim::Content;
 use replicarium_engine::text::{listed, quoted};
-use replicarium_scenario::Decoded;
+use replicarium_scenario::decode_text;
 use replicarium_stage::export::show_to_copy;
 
 use super::state::CourseState;
@@ -38,14 +38,12 @@ impl CourseState {
         out.info("Keep this backup for “Import”. To hand in your work, press “Save all answers” instead.");
     }
 
-    pub(super) fn import_progress(&mut self, read: Result<Vec<u8>, String>, out: &mut Effects) {
-        let decoded =
-            read.and_then(|bytes| Decoded::from_bytes(&bytes).ok_or_else(|| "this is not a text file".to_owned()));
-        let progress = match decoded.map(|decoded| decoded.text) {
+    pub(super) fn import_progress(&mut self, name: &str, read: Result<Vec<u8>, String>, out: &mut Effects) {
+        let progress = match read.and_then(|bytes| decode_text(name, &bytes).map_err(|error| error.to_string())) {
             Ok(text) if import::is_submission(&text) => {
-                return out.send(Act::Course(CourseAct::OpenSubmission { name: "submission.toml".to_owned(), text }));
+                return out.send(Act::Course(CourseAct::OpenSubmission { name: name.to_owned(), text }));
             }
-            text => text.and_then(|text| self.read_own(&text)),
+            text => text.and_then(|text| self.read_own(name, &text)),
         };
         match progress {
             Ok(stored) => self.import(stored, out),
@@ -54,8 +52,8 @@ impl CourseState {
     }
 
     /// The progress in a file, unless a learning platform would credit this student with another student's work.
-    fn read_own(&self, text: &str) -> Result<StoredProgress, String> {
-        let stored = StoredProgress::read("progress.toml", text).map_err(|error| error.to_string())?;
+    fn read_own(&self, name: &str, text: &str) -> Result<StoredProgress, String> {
+        let stored = StoredProgress::read(name, text).map_err(|error| error.to_string())?;
         match platform::account().and_then(|account| account.refusal(text, &stored.progress, self.name().as_deref())) {
             Some(refusal) => Err(format!("{refusal}. If it is your own work, send the file to your teacher")),
             None => Ok(stored),

@@ -1,6 +1,6 @@
 //! Reads pasted or chosen configuration files. Their text never leaves this dialog.
 
-use replicarium_scenario::Decoded;
+use replicarium_scenario::decode_text;
 use replicarium_systems::{FILE_BYTES_LIMIT, Reading, System, read_files};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{FileList, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
@@ -70,8 +70,7 @@ async fn load(list: FileList) -> Files {
             return Err(format!("{name} is larger than {FILE_BYTES_LIMIT} bytes; choose only configuration files"));
         }
         let buffer = JsFuture::from(file.array_buffer()).await.map_err(|_| format!("{name} can't be read"))?;
-        let text = Decoded::verbatim(&js_sys::Uint8Array::new(&buffer).to_vec());
-        let text = text.ok_or_else(|| format!("{name} is not a text file"))?.text;
+        let text = decode_text(&name, &js_sys::Uint8Array::new(&buffer).to_vec()).map_err(|error| error.to_string())?;
         files.push((name, text));
     }
     Ok(files)
