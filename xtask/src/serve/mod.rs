@@ -1,6 +1,5 @@
 //! Serving the built site on this machine.
 
-pub mod content_type;
 pub mod request_path;
 
 use std::fs;
@@ -11,6 +10,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
+use mime_guess::mime;
 
 use crate::build::programs::{LAB, NINES, SIMPLE_VIEW};
 use crate::build::{Build, Mode};
@@ -117,7 +117,7 @@ fn answer(target: &str, folder: &Path, prefix: &str) -> Response {
         };
     };
     let response = match fs::read(&file) {
-        Ok(bytes) => Response::ok(content_type::of(&file), bytes),
+        Ok(bytes) => Response::ok(&content_type(&file), bytes),
         Err(error) => Response::status("500 Internal Server Error", &format!("the file can't be read: {error}")),
     };
     // A rebuilt page must not use a cached style sheet from the previous build.
@@ -125,6 +125,11 @@ fn answer(target: &str, folder: &Path, prefix: &str) -> Response {
     // A page on another origin may load the figures.
     let is_shared = ["figure", "nines", "workshop"].iter().any(|shared| file.starts_with(folder.join(shared)));
     if is_shared { response.with_header("Access-Control-Allow-Origin", "*") } else { response }
+}
+
+fn content_type(file: &Path) -> String {
+    let media_type = mime_guess::from_path(file).first_or_octet_stream();
+    if media_type.type_() == mime::TEXT { format!("{media_type}; charset=utf-8") } else { media_type.to_string() }
 }
 
 /// The file that answers a request, if there is one inside the folder.
@@ -214,6 +219,13 @@ mod tests {
 
         drop(site);
         fs::remove_dir_all(&folder).unwrap();
+    }
+
+    #[test]
+    fn modules_and_style_sheets_get_the_types_that_browsers_require() {
+        assert_eq!(content_type(Path::new("page.js")), "text/javascript; charset=utf-8");
+        assert_eq!(content_type(Path::new("tokens.css")), "text/css; charset=utf-8");
+        assert_eq!(content_type(Path::new("icon.svg")), "image/svg+xml");
     }
 
     #[test]
