@@ -54,7 +54,11 @@ jobs:
         run: >-
           rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
           --component clippy,rustfmt --target wasm32-unknown-unknown
-      - uses: actions/cache@v5
+      # The step that makes the packages calls Node itself, and the runner's own is too old.
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26.15.1
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cargo/registry

@@ -14,6 +14,12 @@ test("npx finds the command, which has the version of the Rust program", () => {
   assert.equal(printed.trim(), rustProgram("--version").trim().split(/\s/).slice(0, 2).join(" "));
 });
 
+test("a Node that is too old gets the required version and the cure", () => {
+  const oldNode = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "24.11.1" })';
+  const ended = spawnSync(process.execPath, ["--import", oldNode, program(INSTALLED), "--version"], { encoding: "utf8" });
+  assertRefused(ended, /needs Node 26 or later, but .* is version 24\.11\.1\.\nInstall a current Node/);
+});
+
 test("the help lists both commands and their options", () => {
   for (const args of [["help", "site"], ["serve", "--help"], ["site", "-h"]]) {
     const { status, stdout } = run(args);

@@ -5,7 +5,7 @@ cd "$(dirname "$0")"
 
 # The Node of older Ubuntu images is too old for Replicarium.
 if ! node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2> /dev/null; then
-  version=v26.13.1
+  version=v26.15.1
   archive="node-$version-linux-x64.tar.gz"
   apt-get update
   apt-get install --yes ca-certificates curl libatomic1

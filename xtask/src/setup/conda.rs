@@ -9,7 +9,7 @@ use crate::project;
 use crate::setup::step::Installer;
 use crate::system::process::{command, find, quietly};
 
-/// The way to install a package such as `nodejs=22`; `None` without micromamba.
+/// The way to install a package such as `nodejs=26`; `None` without micromamba.
 pub fn installer(wanted: String) -> Option<Installer> {
     find("micromamba")?;
     Some(Installer::new("micromamba", move || install(&project::conda_environment(), &[&wanted])))

@@ -8,12 +8,18 @@ use anyhow::{Result, bail};
 use crate::project;
 use crate::setup::download::{Checksum, Download, Source};
 use crate::setup::{release, staging};
+use crate::system::apt;
+use crate::system::process::find;
 
 /// Another major version needs another folder in [`project::node`].
-const VERSION: &str = "26.13.1";
+const VERSION: &str = "26.15.1";
 
 /// Downloads it into the cache, where it comes before the user's own Node.
 pub fn install() -> Result<()> {
+    // The builds for Linux load this library, but don't contain it.
+    if cfg!(target_os = "linux") && find("apt-get").is_some() {
+        apt::install(&["libatomic1"])?;
+    }
     install_into(&download(env::consts::OS, env::consts::ARCH, &Source::from_environment())?, &project::node())
 }
 
@@ -25,18 +31,18 @@ fn install_into(download: &Download, folder: &Path) -> Result<()> {
 /// The checksums are those of the release's `SHASUMS256.txt`.
 fn download(system: &str, processor: &str, source: &Source) -> Result<Download> {
     let (file, checksum) = match (system, processor) {
-        ("linux", "x86_64") => ("linux-x64.tar.gz", "518674de2b621728a5e4486f5fb3b7d2900bb3cc4aa97969edaa463db99f9778"),
+        ("linux", "x86_64") => ("linux-x64.tar.gz", "1866b4e5a0116e006cdffd40c32980429760613406df18fa5e8900efd0a662cd"),
         ("linux", "aarch64") => {
-            ("linux-arm64.tar.gz", "80a330b35415382878df18d41afbd106ea89bfb3be0087d6608e289a14c5cc7d")
+            ("linux-arm64.tar.gz", "445cbe20f8dd106dabd470c81bcb0f7758684dac81dc2b68dffcb8af6de927b5")
         }
         ("macos", "x86_64") => {
-            ("darwin-x64.tar.gz", "82bb96078a24ca50b9c9a38f2379e6be6d87171fcd400fc14c8934b3bce96e2f")
+            ("darwin-x64.tar.gz", "e03baed9ebdf74d98987bff133984d3546458ace517fe6669c6e995ff0c61a32")
         }
         ("macos", "aarch64") => {
-            ("darwin-arm64.tar.gz", "aec2514ea1ceb2ba52455e9ec65986f6749a06dd759e5db2a72e6889668c9735")
+            ("darwin-arm64.tar.gz", "61736b6519adcc3142aba5a7cffe0763cd750f96b58a27ea4c95f109d9fe6515")
         }
-        ("windows", "x86_64") => ("win-x64.zip", "e2edda75bfb089654705cf65a13b58933bfd5f57148e8ebda916f58a2474f1f7"),
-        ("windows", "aarch64") => ("win-arm64.zip", "181ebe431b90787113a9e4fc80d38ce86d37888a353a0386de44d2872e48cb97"),
+        ("windows", "x86_64") => ("win-x64.zip", "d2547f11d5f9b9d227c73ae32ce7c47ea9acfdf1fe77421268909c5e0c37de1e"),
+        ("windows", "aarch64") => ("win-arm64.zip", "41319cc1ed09ff2ec785fcc23343867d03e9479c5ebed3546a7fa50fb220729a"),
         _ => bail!("no build of Node is pinned for {system} on {processor}"),
     };
     let address = source.address(&format!("nodejs.org/dist/v{VERSION}/node-v{VERSION}-{file}"));

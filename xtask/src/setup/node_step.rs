@@ -49,9 +49,11 @@ impl Step for Node {
     }
 
     fn manual_instructions(&self) -> String {
-        "install a current Node with npm: from https://nodejs.org, or by `brew install node`, \
-         `winget install OpenJS.NodeJS.LTS` or `sudo dnf install nodejs npm`"
-            .into()
+        format!(
+            "install Node {OLDEST} or later with npm: from https://nodejs.org, or by `brew install node` or \
+             `winget install OpenJS.NodeJS.LTS`. On Linux, Node's own builds need libatomic: \
+             `sudo apt-get install libatomic1` or `sudo dnf install libatomic`"
+        )
     }
 }
 

@@ -22,7 +22,7 @@ const PACKAGES: [&str; 11] = [
     "python=3.12",
     "pip",
     "psycopg2",
-    "nodejs=22",
+    "nodejs=26",
     "docker-compose",
 ];
 /// From its makers, on `PyPI`.
