@@ -46,7 +46,7 @@ jobs:
           - name: site
             task: test "$LEVEL" --skip native,node,chrome,components,random,serve,downloads
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - if: github.ref_type == 'tag'
         name: Compare the tag with the version
         run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
@@ -103,7 +103,7 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - name: Install Rust
         run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --target wasm32-unknown-unknown
       - run: .github/readme-commands.sh
@@ -114,10 +114,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - name: Install Rust
         run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
-      - run: cargo install cargo-deny --version 0.19.0 --locked
+      - run: cargo install cargo-deny --version 0.22.3 --locked
       - run: cargo deny --workspace check
 
   release:

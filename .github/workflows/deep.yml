@@ -30,7 +30,7 @@ jobs:
           # The rest, so that a new suite can't be left out.
           - { name: site, suites: "--skip native,npm,databases,slurm" }
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - name: Install Rust
         run: >-
           rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal

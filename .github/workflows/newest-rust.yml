@@ -24,5 +24,5 @@ jobs:
     container: rust:latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: .github/readme-commands.sh

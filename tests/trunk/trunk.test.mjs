@@ -26,7 +26,8 @@ test("trunk build gives the site of cargo xtask, byte for byte, and makes no pro
   const before = stamps();
   const { status, stdout, stderr } = spawnSync("trunk", ["build", ...options], { cwd, encoding: "utf8" });
   assert.equal(status, 0, stdout + stderr);
-  assert.deepEqual(filesBelow(built), filesBelow(dist));
+  // Trunk leaves an empty lock file in its output.
+  assert.deepEqual(filesBelow(built).filter((name) => name !== ".trunk-lock"), filesBelow(dist));
   assert.deepEqual(filesBelow(dist).filter((name) => !readFileSync(join(built, name)).equals(readFileSync(join(dist, name)))), []);
   assert.ok(before.length >= 3);
   assert.deepEqual(stamps(), before);

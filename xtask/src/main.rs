@@ -24,7 +24,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::Result;
-use clap::{Parser, Subcommand};
+use clap::{Parser, Subcommand, ValueEnum};
 
 use crate::bench::bench_page;
 use crate::build::{Mode, manual, notices, npm, scorm, sizes, trunk};
@@ -46,7 +46,10 @@ struct Cli {
 #[derive(Subcommand)]
 enum Task {
     /// Install the tools now. Other commands install those that they need by themselves.
-    Setup,
+    Setup {
+        /// Install this tool instead. Only its own suite needs it.
+        tool: Option<SuiteTool>,
+    },
     /// Build the site quickly, the front page first, and serve it on this machine.
     Serve {
         /// The port to serve on; the next free one is taken when it is in use.
@@ -184,6 +187,12 @@ enum Task {
     },
 }
 
+#[derive(Clone, Copy, ValueEnum)]
+enum SuiteTool {
+    Trunk,
+    WasmPack,
+}
+
 fn main() -> ExitCode {
     if let Some(code) = rustc_wrapper::run_if_called() {
         return code;
@@ -200,7 +209,9 @@ fn main() -> ExitCode {
 fn run(task: Task) -> Result<ExitCode> {
     let project = Project::find()?;
     let clean = match task {
-        Task::Setup => setup::setup(&project, Need::ALL).and_then(|_| setup::mdbook())?,
+        Task::Setup { tool: None } => setup::setup(&project, Need::ALL).and_then(|_| setup::mdbook())?,
+        Task::Setup { tool: Some(SuiteTool::Trunk) } => setup::trunk().map(|()| true)?,
+        Task::Setup { tool: Some(SuiteTool::WasmPack) } => setup::wasm_pack().map(|()| true)?,
         Task::Serve { port, open, student, in_test_folder } => {
             let mode = if student { Mode::Student } else { Mode::Quick };
             let site_use = if in_test_folder { SiteUse::Tested } else { SiteUse::Served };

@@ -80,7 +80,7 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
         if under("advisory database", fetch).0.is_err() {
             println!("advisories are not checked: their database can't be fetched");
         } else {
-            let deny = &["deny", "--workspace", "check", "--disable-fetch", "advisories"];
+            let deny = &["deny", "--workspace", "--offline", "check", "advisories"];
             note("advisories", under("advisories", || cargo(project, deny)).0, failed);
         }
     } else {

@@ -42,13 +42,13 @@ pub fn installers(tool: &Tool) -> Vec<Installer> {
     installers
 }
 
-/// The same for a program that conda-forge has too.
-pub fn installers_with_conda(tool: &Tool) -> Vec<Installer> {
+/// The same for a program that conda-forge has too. `conda_version` may name a series, since conda-forge lags behind.
+pub fn installers_with_conda(tool: &Tool, conda_version: &str) -> Vec<Installer> {
     let mut installers = installers(tool);
     let from_source = installers.pop();
     installers
         .into_iter()
-        .chain(conda::installer(format!("{}={}", tool.package, tool.version)))
+        .chain(conda::installer(format!("{}={conda_version}", tool.package)))
         .chain(from_source)
         .collect()
 }

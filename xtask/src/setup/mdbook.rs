@@ -8,18 +8,18 @@ use crate::setup::release::{self, Release, USUAL_EXTENSION};
 use crate::setup::step::{Installer, Step};
 use crate::system::process::{command, output};
 
-const VERSION: &str = "0.5.2";
+const VERSION: &str = "0.5.4";
 
 /// The theme relies on the markup of this series.
-const SERIES: &str = "mdbook v0.5.";
+const SERIES: &str = "0.5";
 
 /// mdBook's releases have no checksum files, so the SHA-256 of each archive is pinned here.
 const ARCHIVES: [(&str, &str); 5] = [
-    ("x86_64-unknown-linux-musl", "8e9d802bbecea34380aabfc65bec4fdba23c07453ef2c7e06fa34c282082e2c4"),
-    ("aarch64-unknown-linux-musl", "fb229bfdc68dd6c93692e64c502a67a8d3d2fc35c37c61fc72768843e6476add"),
-    ("x86_64-apple-darwin", "17cc64478ec279a73881420e850bd8f9d460552e56b50159ff465bc97eb90d6c"),
-    ("aarch64-apple-darwin", "da2f55653e96e3f6e1c53e2e13e91cc0cfbce8ab971c2e0de792c0f1f8d24222"),
-    ("x86_64-pc-windows-msvc", "e78fa1159bfc381d03f9c6659c48c883706497dc63c9153007a8a4c8df8da166"),
+    ("x86_64-unknown-linux-musl", "5222beabd3e37dc5be0d18ff99b79058469354db5c220153a1b92db5ba12be89"),
+    ("aarch64-unknown-linux-musl", "753e5c5c363ee8a56972344dcf91466f005a51db84a7aeffe427ae3ef83d6d44"),
+    ("x86_64-apple-darwin", "a47d7bf0d5d670cff9ee6cce95537cbeb62dc10704d9e7131ffbd13e2b59a5de"),
+    ("aarch64-apple-darwin", "03e8a6d8b13a2971e0b3280affd03b388373c1485e26f73407c3a76b0b1838df"),
+    ("x86_64-pc-windows-msvc", "8a6b2421aa522de06d746871d2b8fff9c8d71773467e310a4516d2566e7f2de4"),
 ];
 
 pub struct MdBook;
@@ -35,18 +35,15 @@ impl Step for MdBook {
 
     fn detect(&self) -> Result<String> {
         let version = output(command("mdbook").arg("--version")).context("mdbook is not installed")?;
-        ensure!(version.starts_with(SERIES), "the manual needs {SERIES}x, but this is {version}");
+        let is_supported = version.starts_with(&format!("mdbook v{SERIES}."));
+        ensure!(is_supported, "the manual needs mdBook {SERIES}, but this is {version}");
         Ok(version)
     }
 
     fn installers(&self) -> Vec<Installer> {
         let options = &["--locked", "--no-default-features", "--features", "search"];
-        cargo_install::installers_with_conda(&Tool {
-            package: "mdbook",
-            version: VERSION.into(),
-            options,
-            release: release(),
-        })
+        let tool = Tool { package: "mdbook", version: VERSION.into(), options, release: release() };
+        cargo_install::installers_with_conda(&tool, SERIES)
     }
 
     fn without(&self) -> Option<&'static str> {

@@ -8,8 +8,8 @@ use crate::setup::release::{self, Release, USUAL_EXTENSION};
 use crate::setup::step::{Installer, Step};
 use crate::system::process::{command, output};
 
-/// The oldest version that `Trunk.toml` accepts.
-const VERSION: &str = "0.21.14";
+/// The latest release, which users install. `Trunk.toml` also accepts older ones.
+const VERSION: &str = "0.22.1";
 
 pub struct Trunk;
 
@@ -24,19 +24,13 @@ impl Step for Trunk {
 
     fn detect(&self) -> Result<String> {
         let version = output(command("trunk").arg("--version")).context("trunk is not installed")?;
-        ensure!(is_recent(&version), "Trunk.toml needs Trunk {VERSION} or later, but this is {version}");
+        ensure!(is_recent(&version), "the tests need Trunk {VERSION} or later, but this is {version}");
         Ok(version)
     }
 
     fn installers(&self) -> Vec<Installer> {
-        // It downloads nothing here, so it needs no TLS.
-        let options = &["--locked", "--no-default-features"];
-        cargo_install::installers_with_conda(&Tool {
-            package: "trunk",
-            version: VERSION.into(),
-            options,
-            release: release(),
-        })
+        let tool = Tool { package: "trunk", version: VERSION.into(), options: &["--locked"], release: release() };
+        cargo_install::installers_with_conda(&tool, VERSION)
     }
 
     fn manual_instructions(&self) -> String {

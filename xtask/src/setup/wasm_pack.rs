@@ -6,7 +6,7 @@ use crate::setup::cargo_install::{self, Tool};
 use crate::setup::step::{Installer, Step};
 use crate::system::process::{command, output};
 
-const VERSION: &str = "0.14.0";
+const VERSION: &str = "0.15.2";
 
 pub struct WasmPack;
 
@@ -16,7 +16,7 @@ impl Step for WasmPack {
     }
 
     fn usual_duration(&self) -> &'static str {
-        "10 s, or 3 min from source"
+        "2 min"
     }
 
     fn detect(&self) -> Result<String> {
@@ -30,7 +30,7 @@ impl Step for WasmPack {
 
     fn installers(&self) -> Vec<Installer> {
         let tool = Tool { package: "wasm-pack", version: VERSION.into(), options: &["--locked"], release: None };
-        cargo_install::installers_with_conda(&tool)
+        cargo_install::installers(&tool)
     }
 
     fn manual_instructions(&self) -> String {
