@@ -12,8 +12,6 @@ import { stallingSite } from "./stalling.mjs";
 const files = folder(dist);
 const isSplit = readdirSync(join(dist, "figure")).some((name) => name.startsWith("split_"));
 const options = { skip: !isSplit && "the quick site is not split: run `cargo xtask test smoke`" };
-const isLabSplit = readdirSync(dist).some((name) => name.startsWith("split_"));
-const labOptions = { skip: !isLabSplit && "only the optimized lab is split: run `cargo xtask test --full`" };
 
 /** Serves the site and a page with a figure. Requests for parts wait, until `answerWith` says how they end. */
 async function gatedSite() {
@@ -149,7 +147,7 @@ test("a figure whose story can't be downloaded says so, and can try again before
   await page.context().close();
 });
 
-test("the map and a lesson play without any part, and the graded question waits for the grader", labOptions, async () => {
+test("the map and a lesson play without any part, and the graded question waits for the grader", options, async () => {
   const site = await gatedSite();
   const page = await visit(`${site.origin}/?lab#/course`);
   await page.getByTestId("course-go-on").click();
@@ -169,7 +167,7 @@ test("the map and a lesson play without any part, and the graded question waits 
   await page.context().close();
 });
 
-test("the lab, a challenge and the editor wait visibly for their own part, and can try again", labOptions, async () => {
+test("the lab, a challenge and the editor wait visibly for their own part, and can try again", options, async () => {
   for (const [address, wanted, parts] of [["?lab", "server-S1", ["lab"]], ["#/course/lose-an-ok", "hand-in", ["grading"]], ["#/editor", "editor", ["editor", "grading"]]]) {
     const site = await gatedSite();
     const page = await visit(`${site.origin}/${address}`);
@@ -183,7 +181,7 @@ test("the lab, a challenge and the editor wait visibly for their own part, and c
   }
 });
 
-test("a challenge keeps its result through a visit in which the grader can't be loaded", labOptions, async () => {
+test("a challenge keeps its result through a visit in which the grader can't be loaded", options, async () => {
   const site = await gatedSite();
   site.answerWith(200);
   const page = await visit(`${site.origin}/?variant=first#/course/how-long-it-waits`);
@@ -199,7 +197,7 @@ test("a challenge keeps its result through a visit in which the grader can't be 
   await page.context().close();
 });
 
-test("a challenge that waits for the lab can return to the simple view", labOptions, async () => {
+test("a challenge that waits for the lab can return to the simple view", options, async () => {
   const site = await gatedSite();
   site.answerWith(200);
   const page = await visit(`${site.origin}/#/course/lose-an-ok`);

@@ -19,6 +19,7 @@ pub struct Project {
 #[derive(Clone, Copy)]
 pub enum Optimized {
     All,
+    /// The lab of such a site is a quick build, but split like the optimized one.
     FrontPage,
     Nothing,
 }
@@ -52,7 +53,7 @@ impl Project {
         Self { root: self.root.clone(), dist: self.target().join(folder), optimized: Optimized::Nothing }
     }
 
-    /// The same checkout with a quick site whose front page is optimized. It shares that program with `dist/`.
+    /// The same checkout with a quick site whose lab is split, and whose front page is the optimized one of `dist/`.
     pub fn with_smoke_site(&self) -> Self {
         Self { root: self.root.clone(), dist: self.target().join("smoke-site"), optimized: Optimized::FrontPage }
     }

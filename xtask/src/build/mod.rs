@@ -97,6 +97,17 @@ pub fn build(project: &Project, toolchain: Toolchain, mode: Mode) -> Result<()> 
     under("build the site", all).0.context("the site can't be built")
 }
 
+/// Builds a split lab from the libraries of the quick site, which takes a fraction of the time of optimizing it.
+///
+/// It leaves out the engine's feature `on-demand`, because the lab loads every protocol at its start.
+pub fn quick_split_lab(project: &Project, toolchain: Toolchain) -> Result<()> {
+    let build = Build::new(project, toolchain, Mode::Quick);
+    let mut cargo = build.cargo(&SIMPLE_VIEW);
+    cargo.args(["--package", "split-lab", "--features", "split-lab/split", "--bin", "split-lab"]);
+    compile(&mut cargo).context("the split lab can't be compiled")?;
+    programs::bind(project, &LAB, &build.output().join("split-lab.wasm"), true, None)
+}
+
 /// Writes the whole site, from programs that are already built.
 pub fn assemble(project: &Project) -> Result<()> {
     site::begin(project)?;

@@ -87,12 +87,13 @@ const LAST_PASSES: [&str; 4] =
 
 /// The folder with a program's files, under names without a checksum.
 pub fn folder(project: &Project, program: &Program) -> PathBuf {
-    let is_optimized = match project.optimized() {
-        Optimized::All => true,
-        Optimized::FrontPage => program.folder == SIMPLE_VIEW.folder,
-        Optimized::Nothing => false,
+    let build = match project.optimized() {
+        Optimized::All => "dist",
+        Optimized::FrontPage if program.folder == SIMPLE_VIEW.folder => "dist",
+        Optimized::FrontPage if program.folder == LAB.folder => "split",
+        Optimized::FrontPage | Optimized::Nothing => "site",
     };
-    project.target().join("programs").join(if is_optimized { "dist" } else { "site" }).join(program.target[1])
+    project.target().join("programs").join(build).join(program.target[1])
 }
 
 /// Makes the program's files from the Wasm that cargo has `built`, unless they were made from that same file.

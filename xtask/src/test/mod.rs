@@ -40,7 +40,7 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
     let mut rows = Vec::new();
     let row = |name: &str, outcome, took| Row { name: name.to_owned(), outcome, took };
     // The steps before the native tests mostly use one core or wait for a server, so those run beside them.
-    let needs_site = suites.iter().any(|suite| suite.needs_site() || (is_optimized && *suite == Suite::Smoke));
+    let needs_site = suites.iter().any(|suite| suite.needs_site());
     let needs_wasm = suites.iter().any(|suite| suite.needs_wasm());
     let mut native = (needs_wasm && suites.contains(&Suite::Native)).then(|| {
         println!("The native tests run in the background. Their results follow those of the Wasm tests.");
@@ -82,8 +82,8 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
             rows.push(row("build the site", Outcome::Prepared, begun.elapsed()));
         }
         if let Some(started) = front_page.take_if(|_| suite > Suite::Native) {
-            let (result, took) = under("optimize the front page", || runner.finish_smoke_site(started?));
-            rows.push(row("optimize the front page", Outcome::Prepared, took));
+            let (result, took) = under("optimize the front page, split the lab", || runner.finish_smoke_site(started?));
+            rows.push(row("optimize the front page, split the lab", Outcome::Prepared, took));
             smoke_site = result;
         }
         let started = match suite {

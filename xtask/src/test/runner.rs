@@ -1,11 +1,12 @@
 //! What each suite runs.
 
 use std::process::Command;
+use std::thread;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, anyhow, ensure};
 
 use crate::build::programs::SIMPLE_VIEW;
-use crate::build::{self, Build, Mode, npm, site, sizes};
+use crate::build::{self, Build, Mode, npm, sizes};
 use crate::project::Project;
 use crate::setup::browser::Browser;
 use crate::setup::{self, Ready};
@@ -145,7 +146,7 @@ impl Runner<'_> {
         self.count(&mut site_tests::site(&self.most_optimized_site(), &self.browser()?.fastest(), &selection)?)
     }
 
-    /// Whether the front page is optimized although the rest of the site is not.
+    /// Whether the front page is optimized and the lab is split, although the site is a quick one.
     pub fn has_smoke_site(&self) -> bool {
         self.suites.contains(&Suite::Smoke) && !self.is_optimized
     }
@@ -161,11 +162,16 @@ impl Runner<'_> {
     }
 
     pub fn finish_smoke_site(&self, compiler: Beside) -> Result<()> {
-        compiler.finish(None)?;
         let project = self.project.with_smoke_site();
-        Build::new(&project, self.ready()?.toolchain, Mode::Small).program(&SIMPLE_VIEW)?;
-        let needs_every_page = [Suite::Site, Suite::Webkit].iter().any(|suite| self.suites.contains(suite));
-        if needs_every_page { build::assemble(&project) } else { site::begin(&project) }
+        let toolchain = self.ready()?.toolchain;
+        compiler.finish(None)?;
+        // Splitting and wasm-opt use one core for much of their time.
+        thread::scope(|scope| {
+            let lab = scope.spawn(|| build::quick_split_lab(&project, toolchain));
+            Build::new(&project, toolchain, Mode::Small).program(&SIMPLE_VIEW)?;
+            lab.join().map_err(|_| anyhow!("the build of the split lab panicked"))?
+        })?;
+        build::assemble(&project)
     }
 
     fn npm(&self) -> Result<Tally> {

@@ -126,7 +126,7 @@ const SEARCH: Test = test("search", "the front page attacks its own cluster");
 const SHARED_LINK: Test = test("front", "a shared link replays the run");
 const STORY: Test = test("steps", "an example is told in steps");
 
-/// The tests in `tests/site/` that the suite `smoke` runs on the optimized front page. Together they use each of its parts.
+/// The tests in `tests/site/` that the suite `smoke` runs. Together they use each part of the front page and of the lab.
 pub const SMOKE: &[Test] = &[
     DATABASE_PAGE,
     FRONT_PAGE,
@@ -145,6 +145,8 @@ pub const SMOKE: &[Test] = &[
     test("parts", "a figure with a scenario of its own gets the reader"),
     test("parts", "a figure with a scenario of its own gets the other protocols"),
     test("parts", "a figure whose story can't be downloaded"),
+    test("parts", "the map and a lesson play without any part"),
+    test("parts", "the lab, a challenge and the editor wait visibly"),
 ];
 
 /// The tests in `npm/tests/` that CI leaves to `--full`, because they grade many solutions of the workshop, or

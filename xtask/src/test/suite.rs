@@ -57,7 +57,7 @@ pub enum Suite {
     Trunk,
     /// The npm package, installed (--ci).
     Npm,
-    /// The optimized front page and its parts, and their sizes (--ci).
+    /// The optimized front page with its parts and their sizes, and the split lab (--ci).
     Smoke,
     /// The sizes of the optimized site's downloads (--full).
     Downloads,
@@ -135,7 +135,7 @@ impl Suite {
             Self::Journeys => "journeys in a browser",
             Self::Random => "random runs in Node",
             Self::Tikv => "Raft against TiKV",
-            Self::Smoke => "the optimized front page",
+            Self::Smoke => "optimized front page, split lab",
             Self::WasmPack => "wasm-pack test",
             Self::Lab => "the lab and the course",
             Self::Site => "front page, figures, platforms",
@@ -198,6 +198,7 @@ impl Suite {
                 | Self::Downloads
                 | Self::Trunk
                 | Self::Npm
+                | Self::Smoke
                 | Self::Frameworks
                 | Self::Webkit
                 | Self::Browsers
