@@ -79,7 +79,8 @@ fn page_for_teachers(exercises: &[Exercise]) -> String {
     let mut text = "# What each lesson teaches\n\n\
                     Each file in [`exercises/`](../../exercises) says under `[teacher]` what it teaches, which \
                     misconceptions it addresses and what it simplifies.\n\
-                    On the site and in the npm package, those notes follow each table. A misconception without a \
+                    The npm package has those notes in its `docs/teaching/lessons.md`. The site has only each \
+                    exercise's goal, because students read it. A misconception without a \
                     source is an assumption of the exercise.\n"
         .to_owned();
     for (kind, heading) in [

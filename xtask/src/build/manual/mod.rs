@@ -52,7 +52,10 @@ fn prepare(project: &Project, docs: &Path, book: &Path) -> Result<()> {
     files::copy_folder(&docs.join(PICTURES), &book.join("src").join(PICTURES))?;
     files::copy(&project.root().join("static/favicon.svg"), &book.join("theme/favicon.svg"))?;
     pages(docs)?.iter().map(String::as_str).chain([CONTENTS]).try_for_each(|name| {
-        let page = links::for_site(name, &without_stills(&published::read(docs, &docs.join(name))?));
+        let page = links::for_site(
+            name,
+            &without_stills(&published::read(docs, &docs.join(name), published::Audience::Students)?),
+        );
         files::write(&book.join("src").join(name.replace("README.md", "index.md")), page)
     })
 }

@@ -9,12 +9,21 @@ use toml_edit::{DocumentMut, Item, Value};
 use super::links;
 use crate::system::files;
 
-/// Reads the page at `path` as the site and the npm package publish it.
-pub fn read(docs: &Path, path: &Path) -> Result<String> {
+/// Who reads a copy of the manual.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Audience {
+    /// The site, which also becomes each course's site and package.
+    Students,
+    /// The Markdown files in the npm package.
+    Teachers,
+}
+
+/// Reads the page at `path` as it is published.
+pub fn read(docs: &Path, path: &Path, audience: Audience) -> Result<String> {
     let root = docs.parent().context("the manual is not in a checkout")?;
     let page = files::read_text(path)?.replace("\r\n", "\n");
     if path.ends_with("teaching/lessons.md") {
-        with_notes(&page, &root.join("exercises"))
+        with_notes(&page, &root.join("exercises"), audience)
     } else if path.ends_with("reference/upgrading.md") {
         with_changelog(&page, &files::read_text(&root.join("CHANGELOG.md"))?)
     } else {
@@ -31,13 +40,13 @@ fn with_changelog(page: &str, changelog: &str) -> Result<String> {
 }
 
 /// Ends each section with the notes on the exercises whose addresses it lists.
-fn with_notes(page: &str, exercises: &Path) -> Result<String> {
+fn with_notes(page: &str, exercises: &Path, audience: Audience) -> Result<String> {
     let mut sections = Vec::new();
     for section in page.split("\n## ") {
         let mut text = section.to_owned();
         for id in section.split('`').filter_map(|code| code.strip_prefix("#/course/")) {
             let path = exercises.join(format!("{id}.toml"));
-            text += &notes(id, &files::read_text(&path)?)
+            text += &notes(id, &files::read_text(&path)?, audience)
                 .with_context(|| format!("the teacher's notes in {} can't be read", path.display()))?;
         }
         sections.push(text);
@@ -45,12 +54,17 @@ fn with_notes(page: &str, exercises: &Path) -> Result<String> {
     Ok(sections.join("\n## "))
 }
 
-fn notes(id: &str, source: &str) -> Result<String> {
+fn notes(id: &str, source: &str, audience: Audience) -> Result<String> {
     let exercise: DocumentMut = source.parse()?;
     let title = exercise.get("title").and_then(Item::as_str).context("`title` is missing")?;
+    let goal = exercise.get("goal").and_then(Item::as_str).context("`goal` is missing")?;
+    let mut text = format!("\n### {title}\n\n`#/course/{id}`\n\n- **Goal**: {goal}\n");
+    if audience == Audience::Students {
+        return Ok(text);
+    }
     let teacher = exercise.get("teacher").context("`[teacher]` is missing")?;
     let teaches = teacher.get("teaches").and_then(Item::as_str).context("`teaches` is missing")?;
-    let mut text = format!("\n### {title}\n\n`#/course/{id}`\n\n- **Teaches**: {teaches}\n");
+    writeln!(text, "- **Teaches**: {teaches}")?;
     for belief in teacher.get("beliefs").and_then(Item::as_array).into_iter().flatten().filter_map(Value::as_str) {
         writeln!(text, "- **Misconception**: {belief}")?;
     }
@@ -64,22 +78,30 @@ fn notes(id: &str, source: &str) -> Result<String> {
 mod tests {
     use super::*;
 
-    fn published(name: &str) -> String {
+    fn published(name: &str, audience: Audience) -> String {
         let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
-        read(&docs, &docs.join(name)).unwrap()
+        read(&docs, &docs.join(name), audience).unwrap()
     }
 
     #[test]
     fn each_listed_exercise_gets_its_notes() {
-        let page = published("teaching/lessons.md");
+        let page = published("teaching/lessons.md", Audience::Teachers);
         assert_eq!(page.matches("- **Teaches**: ").count(), page.matches("| `#/course/").count());
         assert!(page.contains("- **Misconception**: ") && page.contains("- **Simplified**: "));
         assert!(!page.contains("{{"), "a title or a note has a variant's placeholder");
     }
 
     #[test]
+    fn students_get_each_goal_and_none_of_the_teachers_notes() {
+        let page = published("teaching/lessons.md", Audience::Students);
+        let exercises = page.matches("| `#/course/").count();
+        assert_eq!(page.matches("- **Goal**: ").count(), exercises);
+        assert_eq!(page.matches("\n- ").count(), exercises);
+    }
+
+    #[test]
     fn the_page_on_upgrading_gets_the_changelog_with_links_into_the_manual() {
-        let page = published("reference/upgrading.md");
+        let page = published("reference/upgrading.md", Audience::Students);
         assert!(page.contains("\n## Find your release\n") && page.contains("](#f00cbcb)"));
         assert!(page.contains("](../protocols/backups.md#failures)") && !page.contains("](docs/"));
     }

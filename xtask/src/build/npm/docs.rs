@@ -28,7 +28,7 @@ fn copy_pages(docs: &Path, from: &Path, to: &Path) -> Result<()> {
         if source.is_dir() {
             copy_pages(docs, &source, &copied)?;
         } else if source.extension().is_some_and(|extension| extension == "md") {
-            let page = published::read(docs, &source)?;
+            let page = published::read(docs, &source, published::Audience::Teachers)?;
             let is_left_out = |target: &str| {
                 let target = target.split_once('#').map_or(target, |(path, _)| path);
                 // Another page may not have been copied yet.
