@@ -279,5 +279,6 @@ expect = [{ count = "files lost after they were acknowledged", at_least = 1 }]
   const killed = grade(exercise, "lose-it", `${head}[[at]]\ntime = "0.5 s"\nkill = "S1"\n`, "seeds = [3]");
   assert.deepEqual([killed.score, killed.passed, killed.criteria[0].id], [1, true, "lost"]);
   assert.throws(() => grade(exercise, "lose-it", head.replace("lose-it", "other")), /not for "lose-it"/);
+  assert.throws(() => grade(exercise, "lose-it", `${head}checksum = "00000000"\n`), /edited after it was saved/);
   assert.throws(() => grade(exercise, "lose-it", "garbage"), /invalid TOML/);
 });

@@ -12,6 +12,7 @@ mod database;
 mod depth;
 mod designs;
 mod durability;
+mod edited;
 mod explain;
 mod exports;
 mod fairness;

@@ -85,8 +85,8 @@ fn an_exercise_and_a_submission() {
 
 pub fn submission(input: &[u8]) {
     let source = String::from_utf8_lossy(input);
-    if let Some(submission) = accepted(Submission::read("fuzz.toml", &source))
-        && let Some(text) = submission.text()
+    if let Some((submission, provenance)) = accepted(Submission::read_with_provenance("fuzz.toml", &source))
+        && let Some(text) = submission.text_with_provenance(&provenance)
     {
         assert_eq!(Submission::read("fuzz.toml", &text), Ok(submission), "{text} is the same submission");
     }

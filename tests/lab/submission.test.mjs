@@ -159,6 +159,8 @@ test("any file input opens a submission", () => withLab(DESKTOP, IDLE, async (la
   }
   await dropFile(lab, "ann.toml", SUBMISSION.replace("revision = 1", "revision = 99"));
   assert.match(await lab.textAt("[role=alert]"), /revision 99/);
+  await dropFile(lab, "ann.toml", SUBMISSION.replace("0.1.0", "0.1.0+d6fe5159"));
+  await lab.page.getByText("never had revision 1 of lose-an-ok").first().waitFor();
 }));
 
 test("a name is remembered and part of the submission", () => withLab(DESKTOP, exercise("lose-an-ok/lab"), async (lab) => {
@@ -169,6 +171,8 @@ test("a name is remembered and part of the submission", () => withLab(DESKTOP, e
   const { name, text } = await savedSubmission(lab, "lose-an-ok");
   assert.match(name, /-zoë-lee\.toml$/);
   assert.match(text, /name = "Zoë Lee"/);
+  await dropFile(lab, name, text.replace("revision = 2", "revision = 1"));
+  await lab.page.getByText("was edited after it was saved").first().waitFor();
   await lab.page.reload();
   // The map is shown while the exercise loads, and has such a field too.
   await lab.expect("exercise", "data-step", "work");

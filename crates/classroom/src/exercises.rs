@@ -11,7 +11,7 @@ use replicarium_scenario::Decoded;
 use strsim::normalized_damerau_levenshtein;
 
 use crate::host::Host;
-use crate::text::{has_extension, list, quoted_path};
+use crate::text::{has_extension, quoted_path};
 
 /// How similar a name must be to be suggested, from 0 to 1.
 const SIMILARITY_MIN: f64 = 0.7;
@@ -160,18 +160,4 @@ pub fn read_text(host: &dyn Host, path: &Path, limit: usize) -> Result<String> {
         host.note(&note);
     }
     Ok(decoded.text)
-}
-
-/// Tells the teacher if the version of the exercise's file weakens its checks.
-pub fn note_partial_checks(host: &dyn Host, exercise: &Exercise) {
-    let ids: Vec<String> = exercise.partly_checked_criteria().into_iter().map(|id| format!("\"{id}\"")).collect();
-    if !ids.is_empty() {
-        host.note(&format!(
-            "{} has version = 1, so {} {} only the weaker search for faults, which can pass a design that loses data; \
-             to upgrade, set version = 2, and raise the revision if students have already answered",
-            exercise.file,
-            list(&ids),
-            if ids.len() == 1 { "gets" } else { "get" },
-        ));
-    }
 }

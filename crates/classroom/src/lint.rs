@@ -10,7 +10,7 @@ use replicarium_course::{
 };
 use serde::Serialize;
 
-use crate::exercises::{Catalog, folder_of, ids_beside, note_partial_checks, read_text};
+use crate::exercises::{Catalog, folder_of, ids_beside, read_text};
 use crate::host::{Host, Outcome};
 use crate::text::{Lines, count, has_extension, json, list, quoted_path};
 
@@ -115,7 +115,6 @@ pub fn lint(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     for (file, text) in texts.iter().filter(|_| !arguments.files.is_empty()) {
         if let Ok(exercise) = Exercise::parse(file, text) {
             note_missing_revision(host, &catalog, file, &exercise);
-            note_partial_checks(host, &exercise);
         }
     }
     let reports = host.map(&texts, "exercises", None, |(file, text)| report(file, text, &known))?;

@@ -34,6 +34,7 @@ pub use catalog::folder::{COURSE_FILE, COURSE_SIZE_LIMIT_BYTES};
 pub use catalog::index::{Course, Entry, Part};
 pub use catalog::outline::Outline;
 pub use criteria::check::{is_measurement, kept};
+pub use criteria::depth::Depth;
 pub use criteria::result::Counterexample;
 #[doc(hidden)]
 pub use criteria::withstood::WithstoodFailure;
@@ -45,6 +46,7 @@ pub use exercise::fact::{Fact, hold};
 pub use exercise::pace::{Observation, Pace, SPEEDS};
 pub use exercise::question::{Moment, MomentOf, PossibleAnswer, Question, Right};
 pub use exercise::{EXERCISE_VERSION, Exercise, Kind, Teacher, Trial};
+pub use format::checksum::with_checksum;
 pub use grading::ablation::{Ablation, Contribution};
 pub use grading::grade::{CriterionGrade, Grade, Grading, grade, grade_with};
 pub use grading::secret::Secret;

@@ -173,7 +173,9 @@ impl Reader<'_> {
         let observation = form.observe.as_ref().map(ObserveForm::observation).transpose()?;
         let exercise = Exercise {
             id: id_of(self.file),
+            version: form.version.0,
             revision: form.revision.map_or(1, |revision| revision.0),
+            last_engine: form.last_engine.clone(),
             kind,
             title: form.title.clone(),
             summary: form.summary.clone(),

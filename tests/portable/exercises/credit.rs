@@ -1,6 +1,8 @@
 //! The points for an attempt follow what it achieved, and the feedback leads on.
 
-use replicarium::exercise::{EARLIER_REVISIONS, Exercise, Grade, Kind, Submission, grade, revision_name, text_of};
+use replicarium::exercise::{
+    Depth, EARLIER_REVISIONS, Exercise, Grade, Kind, Submission, grade, revision_name, text_of,
+};
 
 pub(super) fn current(id: &str) -> Exercise {
     Exercise::parse(&format!("{id}.toml"), text_of(id).expect("it is built in")).expect("it parses")
@@ -23,6 +25,11 @@ pub(super) fn submission(exercise: &Exercise, attempt: &str) -> Submission {
 
 pub(super) fn graded(exercise: &Exercise, attempt: &str) -> Grade {
     grade(exercise, &submission(exercise, attempt)).expect("it can be graded")
+}
+
+/// The grade of the same attempt, if an earlier release had saved it.
+pub(super) fn graded_as_stored(exercise: &Exercise, attempt: &str) -> Grade {
+    grade(exercise, &Submission { depth: Depth::Partial, ..submission(exercise, attempt) }).expect("it can be graded")
 }
 
 #[test]

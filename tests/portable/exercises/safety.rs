@@ -3,7 +3,7 @@
 use replicarium::exercise::{Attempt, Exercise, Grade, Kind, Submission, grade};
 use replicarium::session::{Search, SearchFault, SearchGoal, SearchSettings};
 
-use super::credit::{current, graded, revision};
+use super::credit::{current, graded, graded_as_stored, revision};
 use super::designs::setting_values;
 
 /// The criteria whose miss means that data is lost or wrong.
@@ -106,15 +106,15 @@ fn waiting_for_all_in_sync_replicas_loses_a_write_and_the_earlier_revision_keeps
     let design = "set = ['protocol.acks = all']";
     let kept = &graded(&current("through-the-storm"), design).criteria[0];
     assert!(!kept.passed && kept.found.contains("notes.txt is lost"), "{kept:?}");
-    assert_eq!(graded(&revision("through-the-storm", 2), design).score, 4);
+    assert_eq!(graded_as_stored(&revision("through-the-storm", 2), design).score, 4);
 }
 
 #[test]
-fn a_lag_outlasts_the_in_sync_set_except_in_a_file_of_version_1() {
+fn a_lag_outlasts_the_in_sync_set_except_for_a_stored_submission_to_version_1() {
     let design = r#"set = ['cluster.zones = ["A", "A", "A", "A", "B"]', 'protocol.acks = all']"#;
     let data = &graded(&current("survive-any-zone"), design).criteria[0];
     assert!(!data.passed && data.found.contains("while the other servers lag"), "{data:?}");
-    assert!(graded(&revision("survive-any-zone", 3), design).criteria[0].passed);
+    assert!(graded_as_stored(&revision("survive-any-zone", 3), design).criteria[0].passed);
 }
 
 #[test]

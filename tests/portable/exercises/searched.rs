@@ -4,7 +4,7 @@ use replicarium::check::Verdict;
 use replicarium::exercise::{Exercise, Grading, Secret, Submission, grade};
 use replicarium::sim::Time;
 
-use super::credit::{current, first_revision, graded, submission};
+use super::credit::{current, first_revision, graded, graded_as_stored, submission};
 
 /// Its script never kills S1 at the one moment that loses a write.
 const SCRIPTED: &str = r#"version = 1
@@ -68,14 +68,13 @@ fn the_grade_says_if_the_budget_did_not_cover_every_single_fault() {
 }
 
 #[test]
-fn only_a_file_of_version_2_gets_the_whole_search_and_audit() {
+fn in_version_1_only_a_stored_submission_escapes_the_whole_search_and_audit() {
     let search = "search = { kinds = ['disk-loss', 'partition'], faults = 2, schedules = 20 }\n";
     for (check, design) in
         [(search, "set = ['protocol.acks = all']"), ("audit = { keeps = ['data'], time = '200 ms' }\n", "")]
     {
-        assert!(graded(&with(check), design).passed, "{check}");
-        let text = format!("{SCRIPTED}{check}").replacen("version = 1", "version = 2", 1);
-        let exercise = Exercise::parse("kept.toml", &text).expect("it parses");
+        let exercise = with(check);
+        assert!(graded_as_stored(&exercise, design).passed, "{check}");
         let mut grading =
             Grading::new(&exercise, &submission(&exercise, design), &Secret::default()).expect("it belongs");
         while grading.step().expect("it can be graded").is_some() {}

@@ -11,7 +11,7 @@ use replicarium_course::{SUBMISSION_SIZE_LIMIT_BYTES, Secret};
 
 use self::output::{Exporter, Results};
 use crate::course::CourseFolder;
-use crate::exercises::{Catalog, note_partial_checks, read_bytes, read_text};
+use crate::exercises::{Catalog, read_bytes, read_text};
 use crate::export::autograder::Fields;
 use crate::export::{Class, html};
 use crate::host::{Host, Outcome};
@@ -208,7 +208,6 @@ fn graders(host: &dyn Host, arguments: &Arguments, catalog: &Catalog<'_>, names:
         if arguments.first_try && exercise.is_workshop_task() {
             host.note(&format!("--first-try has no effect on {}, because the workshop counts no tries", exercise.id));
         }
-        note_partial_checks(host, &exercise);
         let earlier = catalog.earlier_revisions(name, &exercise)?;
         let revisions = [vec![exercise], earlier].concat();
         graders.push(Grader::new(&revisions, secret.clone(), rules, arguments.format == Format::Html)?);

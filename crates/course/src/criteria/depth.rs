@@ -1,25 +1,24 @@
-//! How much of the search and of the audit a criterion runs, which the version of its file decides.
+//! How much of the search and of the audit a criterion runs.
 
 use replicarium_engine::sim::Span;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Audit, AuditSettings};
+use serde::Deserialize;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Depth {
-    /// Adds no writes, lag or restart orders, so that submissions to a file of version 1 keep their marks.
+/// How thoroughly a submission to an exercise of version 1 is checked. Later versions always get the whole checks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Depth {
+    /// Adds no writes, lag or restart orders, so that the submissions of earlier releases keep their marks.
+    #[serde(skip_deserializing)]
     Partial,
     /// Everything that the lab and the command line try.
-    #[default]
     Whole,
 }
 
 impl Depth {
-    pub fn of_version(version: u32) -> Self {
-        if version == 1 { Self::Partial } else { Self::Whole }
-    }
-
     /// The longest time for which `after_write = "with lag"` keeps an update from the other servers.
-    pub fn lag(self) -> Span {
+    pub(crate) fn lag(self) -> Span {
         match self {
             Self::Partial => Span::from_millis(200),
             // By then, a primary that waits for its in-sync replicas has dropped those that lag.
@@ -27,7 +26,7 @@ impl Depth {
         }
     }
 
-    pub fn audit(self, session: &Session, pairs: bool) -> Audit {
+    pub(crate) fn audit(self, session: &Session, pairs: bool) -> Audit {
         let settings = AuditSettings { pairs, ..AuditSettings::default() };
         match self {
             Self::Partial => Audit::idle_only(session, settings),

@@ -9,7 +9,6 @@ use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::analysis::{Coverage, Progress, Search, SearchError, SearchFault, SearchGoal, SearchSettings};
 
 use crate::criteria::cause;
-use crate::criteria::depth::Depth;
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::exercise::attempt::Running;
 use crate::format::form::SearchForm;
@@ -18,7 +17,7 @@ use crate::format::form::SearchForm;
 const SCHEDULES: u32 = 200;
 
 impl SearchForm {
-    pub(crate) fn settings(&self, field: &str, depth: Depth) -> Result<SearchSettings, Problem> {
+    pub(crate) fn settings(&self, field: &str) -> Result<SearchSettings, Problem> {
         let mut settings = SearchSettings::default();
         settings.kinds = Some(named(&format!("{field}.kinds"), &self.kinds, SearchFault::ALL, SearchFault::name)?);
         settings.goals = match &self.goals {
@@ -30,11 +29,6 @@ impl SearchForm {
         settings.schedules = self.schedules.map_or(SCHEDULES, |schedules| schedules.0).into();
         settings.file.clone_from(&self.file);
         settings.apart = self.apart.map(|apart| apart.0);
-        if depth == Depth::Partial {
-            settings.runs_experiments = false;
-            // The search stalls disks only in its runs with a workload.
-            settings.runs_loads = settings.kinds.iter().flatten().any(|kind| *kind == SearchFault::Stall);
-        }
         Ok(settings)
     }
 }

@@ -8,7 +8,6 @@ pub(crate) mod fault_search;
 pub(crate) mod fault_times;
 pub(crate) mod key_moment;
 pub(crate) mod narration;
-mod partial;
 pub(crate) mod result;
 pub(crate) mod rubric;
 pub(crate) mod tolerance;

@@ -8,7 +8,7 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_session::Session;
-use replicarium_session::analysis::{Audit, SearchSettings};
+use replicarium_session::analysis::{Audit, SearchFault, SearchSettings};
 
 use crate::criteria::depth::Depth;
 use crate::criteria::tolerance::Tolerance;
@@ -22,7 +22,6 @@ use crate::format::form::{CriterionForm, ExerciseForm};
 #[derive(Default)]
 pub(crate) struct Rubric {
     criteria: Vec<CriterionRules>,
-    depth: Depth,
     /// The streak that the file asks for.
     pub streak: Option<u32>,
     /// The zones that exist. Empty if any name is a zone.
@@ -48,7 +47,6 @@ pub(crate) struct CriterionRules {
 impl Rubric {
     pub fn read(form: &ExerciseForm, exercise: &Exercise) -> Result<Self, ReadError> {
         let forms = &form.criterion;
-        let depth = Depth::of_version(form.version.0);
         let criteria = all("criterion", forms, |field, form| {
             check_counts_with(&format!("{field}.counts_with"), form, forms)?;
             if form.moments.is_some() && (form.at.is_empty() || form.audit.is_some() || form.tolerates.is_some()) {
@@ -60,18 +58,18 @@ impl Rubric {
                     Problem::new(format!("{field}.worst_moment"), "expected only together with `moments`").into()
                 );
             }
-            let search =
-                form.search.as_ref().map(|search| search.settings(&format!("{field}.search"), depth)).transpose()?;
+            let search = form.search.as_ref().map(|search| search.settings(&format!("{field}.search"))).transpose()?;
             let tolerance = match &form.tolerates {
                 Some(tolerates) => {
                     let until = exercise.varied(&overrides(&format!("{field}.set"), &form.set)?)?.until;
-                    Some(tolerates.tolerance(&format!("{field}.tolerates"), until, depth)?)
+                    Some(tolerates.tolerance(&format!("{field}.tolerates"), until)?)
                 }
                 None => None,
             };
             let id = form.id.clone();
             let counts_with = form.counts_with.clone();
             let moments = form.moments.map(|count| count.0);
+            let depth = Depth::Whole;
             Ok(CriterionRules { id, counts_with, search, depth, tolerance, moments, worst_moment: form.worst_moment })
         })?;
         let zones =
@@ -94,7 +92,22 @@ impl Rubric {
             Some(settings) => Some(exercise.varied(&overrides("explained", settings)?)?),
             None => None,
         };
-        Ok(Self { criteria, depth, streak: form.streak.map(|streak| streak.0), zones, explained })
+        Ok(Self { criteria, streak: form.streak.map(|streak| streak.0), zones, explained })
+    }
+
+    /// Reduces every criterion to [the partial checks](Depth::Partial).
+    pub fn make_partial(&mut self) {
+        for rules in &mut self.criteria {
+            rules.depth = Depth::Partial;
+            if let Some(search) = &mut rules.search {
+                search.runs_experiments = false;
+                // The search stalls disks only in its runs with a workload.
+                search.runs_loads = search.kinds.iter().flatten().any(|kind| *kind == SearchFault::Stall);
+            }
+            if let Some(tolerance) = &mut rules.tolerance {
+                tolerance.set_depth(Depth::Partial);
+            }
+        }
     }
 
     /// The rules of a criterion.
@@ -103,7 +116,7 @@ impl Rubric {
             id: String::new(),
             counts_with: Vec::new(),
             search: None,
-            depth: Depth::Partial,
+            depth: Depth::Whole,
             tolerance: None,
             moments: None,
             worst_moment: false,
@@ -134,11 +147,19 @@ impl Exercise {
         Some(self.rubric().condition_for_points(&self.criteria, &first.id))
     }
 
+    /// Whether [`Rubric::make_partial`] can affect this criterion.
+    pub(crate) fn has_partial_check(&self, id: &str) -> bool {
+        let rubric = self.rubric();
+        let rules = rubric.of(id);
+        let has_audit = self.criteria.iter().any(|criterion| criterion.id == id && criterion.audit.is_some());
+        has_audit || rules.search.is_some() || rules.tolerance.is_some()
+    }
+
     /// Starts the audit of single faults that a criterion of this exercise would run.
     #[doc(hidden)]
     #[must_use]
     pub fn begin_audit(&self, session: &Session) -> Audit {
-        self.rubric().depth.audit(session, false)
+        Depth::Whole.audit(session, false)
     }
 
     /// The zones in which a learner may place the servers. Empty if the exercise doesn't list them.

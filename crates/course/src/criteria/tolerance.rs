@@ -42,13 +42,15 @@ enum AfterWrite {
 }
 
 impl Tolerance {
-    pub(crate) fn has_lag(&self) -> bool {
-        matches!(self.after_write, Some(AfterWrite::WithLag(_)))
+    pub(crate) fn set_depth(&mut self, depth: Depth) {
+        if let Some(AfterWrite::WithLag(lag)) = &mut self.after_write {
+            *lag = depth.lag();
+        }
     }
 }
 
 impl ToleratesForm {
-    pub(crate) fn tolerance(&self, field: &str, until: Span, depth: Depth) -> Result<Tolerance, Problem> {
+    pub(crate) fn tolerance(&self, field: &str, until: Span) -> Result<Tolerance, Problem> {
         let wrong =
             |key: &str, expected: &str| Err(Problem::new(format!("{field}.{key}"), format!("expected {expected}")));
         let is_of_zones = match self.of.as_str() {
@@ -58,7 +60,7 @@ impl ToleratesForm {
         };
         let after_write = match self.after_write.as_deref() {
             None => None,
-            Some("with lag") => Some(AfterWrite::WithLag(depth.lag())),
+            Some("with lag") => Some(AfterWrite::WithLag(Depth::Whole.lag())),
             Some("during an outage") => Some(AfterWrite::DuringOutage),
             Some(_) => return wrong("after_write", "\"with lag\" or \"during an outage\""),
         };

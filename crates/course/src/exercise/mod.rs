@@ -19,7 +19,7 @@ use crate::exercise::criterion::Criterion;
 use crate::exercise::pace::Observation;
 use crate::exercise::question::Question;
 
-/// The newest version of the format. In version 1, a criterion runs only part of the search and of the audit.
+/// The newest version of the format.
 pub const EXERCISE_VERSION: u32 = 2;
 
 /// The kind of an exercise.
@@ -68,8 +68,12 @@ impl Kind {
 pub struct Exercise {
     /// Its short name in URLs and submissions: the file's name without folder and extension.
     pub id: String,
+    /// The version of its file's format.
+    pub version: u32,
     /// Incremented when a change would alter the meaning of old submissions.
     pub revision: u32,
+    /// For a built-in revision that was replaced before submissions had a checksum, the last engine that offered it.
+    pub last_engine: Option<String>,
     /// Its kind.
     pub kind: Kind,
     /// Its title.

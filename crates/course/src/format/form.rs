@@ -11,6 +11,7 @@ use serde::de::IgnoredAny;
 pub(crate) struct ExerciseForm {
     pub version: Whole<u32, 1, 2>,
     pub revision: Option<Natural>,
+    pub last_engine: Option<String>,
     pub kind: String,
     pub title: String,
     pub summary: String,

@@ -5,6 +5,7 @@ use replicarium_session::InterpreterTimeouts;
 use replicarium_session::analysis::Progress;
 
 use crate::criteria::check::CriterionCheck;
+use crate::criteria::depth::Depth;
 use crate::criteria::narration;
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::criteria::rubric::Rubric;
@@ -130,11 +131,15 @@ impl Grading {
             is_stuck = narration::serves_no_write(&attempt.session);
             notes.extend(attempt.refused);
         }
+        let mut rubric = exercise.rubric();
+        if exercise.version == 1 && submission.depth == Depth::Partial {
+            rubric.make_partial();
+        }
         let submission = submission.clone();
         let secret = secret.clone();
         Ok(Self {
             names: exercise.scenario.names(),
-            rubric: exercise.rubric(),
+            rubric,
             exercise,
             submission,
             secret,

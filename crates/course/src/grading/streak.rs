@@ -72,13 +72,14 @@ impl Grade {
     /// a release that recorded no tries keeps its grade.
     ///
     /// # Errors
-    /// If the streak doesn't lead to the submission.
+    /// If the streak doesn't lead to the submission, or as [`Submission::check_release`].
     pub fn check_streak(
         &mut self,
         exercise: &Exercise,
         submission: &Submission,
         provenance: &Provenance,
     ) -> Result<(), ExerciseError> {
+        submission.check_release(exercise, provenance)?;
         let mut earlier = Vec::new();
         if let Some(streak) = &provenance.streak {
             if streak.answered() > GUESSES || !streak.ends_with(exercise, submission) {

@@ -255,7 +255,7 @@ impl Linting {
             }
             Task::Wrong(index) => {
                 if let Some(trial) = exercise.wrong.get(index) {
-                    check_missed(trial, grade, &task.part(), findings);
+                    check_missed(exercise, trial, grade, &task.part(), findings);
                 }
             }
             Task::Neighbour(_) | Task::Practice | Task::Variant(_) | Task::Read(_) => {}
@@ -366,7 +366,7 @@ fn reason(grade: &Grade, criterion: &CriterionGrade) -> String {
 }
 
 /// Checks that a wrong attempt misses exactly the criteria that it lists.
-fn check_missed(trial: &Trial, grade: &Grade, part: &str, findings: &mut Findings) {
+fn check_missed(exercise: &Exercise, trial: &Trial, grade: &Grade, part: &str, findings: &mut Findings) {
     if grade.passed {
         findings.add(part, "it passes");
     }
@@ -376,8 +376,11 @@ fn check_missed(trial: &Trial, grade: &Grade, part: &str, findings: &mut Finding
     for one in &grade.criteria {
         match (one.passed, trial.misses.contains(&one.id)) {
             (true, true) => findings.add(part, format!("it meets {}, although `misses` lists it", one.id)),
-            (false, false) => findings.add(part, format!("it misses {} too: {}", one.id, reason(grade, one))),
-            (true, false) | (false, true) => {}
+            // In version 1, `misses` may list only what the partial checks found.
+            (false, false) if exercise.version > 1 || !exercise.has_partial_check(&one.id) => {
+                findings.add(part, format!("it misses {} too: {}", one.id, reason(grade, one)))
+            }
+            (true, false) | (false, _) => {}
         }
     }
     for missed in &trial.misses {

@@ -204,11 +204,8 @@ impl Progress {
 
     /// Records the grade of a resumed attempt, if an earlier release stored it as a try without one.
     pub fn regrade_attempt(&mut self, learner: &Learner, submission: &Submission, grade: &Grade) {
-        let is_same = |text: &String| {
-            Submission::read("attempt.toml", text).is_ok_and(|stored| {
-                Submission { name: submission.name.clone(), engine: submission.engine.clone(), ..stored } == *submission
-            })
-        };
+        let is_same =
+            |text: &String| Submission::read("attempt.toml", text).is_ok_and(|stored| stored.is_same_try(submission));
         let standing = self.standing(learner, &submission.exercise);
         let ungraded = standing.own().iter().filter(|one| one.score.is_none() && one.submission.iter().any(is_same));
         let graded = ungraded.map(|one| GradedTry { score: Some(Score::of(grade)), ..one.clone() });

@@ -13,6 +13,7 @@ use super::record::Record;
 use super::register::Register;
 use super::{Draft, GradedTry, Learner, Progress, StoredProgress, Timestamp, learner, platform_record, version_1};
 use crate::error::ExerciseError;
+use crate::format::checksum;
 use crate::submission::Submission;
 
 /// The largest accepted text, far more than a whole course needs.
@@ -23,12 +24,14 @@ const SEPARATOR: char = '\u{c}';
 #[derive(Deserialize)]
 struct VersionForm {
     progress: Whole<u32, 1, 2>,
+    checksum: Option<String>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "a table of its fields")]
 struct ProgressForm {
     progress: u32,
+    checksum: Option<IgnoredAny>,
     erased: u32,
     last: Option<String>,
     last_time: Timestamp,
@@ -89,6 +92,7 @@ impl StoredProgress {
     fn read_one(file: &str, text: &str) -> Result<Self, ExerciseError> {
         let document = Document::parse(file, text, &[], &[])?;
         let version: VersionForm = document.read()?;
+        checksum::verify(text, version.checksum.as_deref()).map_err(|problem| document.locate(problem))?;
         let mut stored = if version.progress.0 == 1 {
             version_1::read(&document)?
         } else {

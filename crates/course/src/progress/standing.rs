@@ -209,6 +209,7 @@ impl Standing {
                 exercise: id.clone(),
                 revision,
                 engine: ENGINE_VERSION.to_owned(),
+                depth: crate::Depth::Whole,
                 seed: seed.ok_or_else(|| error("has a streak that doesn't fit its variants"))?,
                 name: None,
                 overrides: Vec::new(),

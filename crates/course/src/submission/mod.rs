@@ -2,6 +2,7 @@
 
 pub(crate) mod assignment;
 pub(crate) mod code;
+mod release;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -14,8 +15,10 @@ use replicarium_scenario::{Override, TimedCommand, command_text, exact_span, tom
 use replicarium_session::ENGINE_VERSION;
 use serde::Deserialize;
 
+use crate::criteria::depth::Depth;
 use crate::error::ExerciseError;
 use crate::exercise::{Exercise, Trial};
+use crate::format::checksum::{self, with_checksum};
 use crate::format::fields;
 use crate::limits::{COMMANDS_LIMIT, QUESTIONS_LIMIT, SUBMISSION_SIZE_LIMIT_BYTES};
 use crate::questions::streak::Streak;
@@ -24,9 +27,6 @@ use crate::questions::streak::Streak;
 pub const SUBMISSION_VERSION: u32 = 1;
 /// The maximum length of a name.
 pub(crate) const NAME_LIMIT_CHARACTERS: usize = 80;
-
-/// The engine of the last release that recorded no tries. Those before it had no digest in their version.
-const ENGINE_BEFORE_TRIES: &str = "0.1.0+cbb45abf";
 
 /// An attempt at an exercise: all that is needed to grade it again.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,6 +37,8 @@ pub struct Submission {
     pub revision: u32,
     /// The version of the engine with which it was made.
     pub engine: String,
+    /// The checks that it gets in an exercise of version 1.
+    pub depth: Depth,
     /// The seed that selects the variant and drives the run.
     pub seed: u64,
     /// A name, if one was typed.
@@ -49,7 +51,7 @@ pub struct Submission {
     pub answers: BTreeMap<String, String>,
 }
 
-/// What a submission says about how it was made. A student can edit it, like the rest of the file.
+/// What a submission says about how it was made.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Provenance {
@@ -63,6 +65,8 @@ pub struct Provenance {
     pub streak: Option<Streak>,
     /// Whether another student ID had tried the exercise in the same browser.
     pub follows_other_id: bool,
+    /// Whether it was read from a file without a checksum, in which an edit leaves no trace.
+    pub lacks_checksum: bool,
 }
 
 #[derive(Deserialize)]
@@ -74,6 +78,8 @@ struct SubmissionForm {
     revision: Natural,
     engine: String,
     seed: Natural,
+    checks: Option<Depth>,
+    checksum: Option<String>,
     name: Option<String>,
     student: Option<String>,
     #[serde(default)]
@@ -100,6 +106,7 @@ impl Submission {
             exercise: exercise.id.clone(),
             revision: exercise.revision,
             engine: ENGINE_VERSION.to_owned(),
+            depth: Depth::Whole,
             seed: exercise.seed,
             name: None,
             overrides: Vec::new(),
@@ -118,7 +125,7 @@ impl Submission {
     /// Parses a submission.
     ///
     /// # Errors
-    /// If it is too big, is not valid TOML, or has a missing, unknown or invalid field.
+    /// If it is too big, is not valid TOML, has a missing, unknown or invalid field, or was edited after it was saved.
     pub fn read(file: &str, source: &str) -> Result<Self, ExerciseError> {
         Self::read_with_provenance(file, source).map(|(submission, _)| submission)
     }
@@ -136,6 +143,7 @@ impl Submission {
         let document = Document::parse(file, source, &[], &[])?;
         let form: SubmissionForm = document.read()?;
         let locate = |problem: Problem| ExerciseError::from(document.locate(problem));
+        checksum::verify(source, form.checksum.as_deref()).map_err(locate)?;
         if form.at.len() > COMMANDS_LIMIT {
             let message = format!("expected at most {COMMANDS_LIMIT} commands, not {}", form.at.len());
             return Err(locate(Problem::new("at", message)));
@@ -150,10 +158,11 @@ impl Submission {
                 return Err(locate(Problem::new(field, message)));
             }
         }
-        let submission = Self {
+        let mut submission = Self {
             exercise: form.exercise,
             revision: form.revision.0,
             engine: form.engine,
+            depth: Depth::Whole,
             seed: form.seed.0.into(),
             name: form.name,
             overrides: fields::overrides("set", &form.set).map_err(locate)?,
@@ -166,7 +175,11 @@ impl Submission {
             tries: form.tries.map(|tries| tries.0),
             streak: form.streak,
             follows_other_id: form.follows_other_id,
+            lacks_checksum: form.checksum.is_none(),
         };
+        if form.checks.is_none() && submission.may_be_from_earlier_page(&provenance) {
+            submission.depth = Depth::Partial;
+        }
         Ok((submission, provenance))
     }
 
@@ -182,18 +195,11 @@ impl Submission {
         })
     }
 
-    /// Whether it is from a release that recorded neither tries nor streaks.
+    /// Whether both have the same variant, settings, commands and answers, whichever release saved them.
     #[doc(hidden)]
     #[must_use]
-    pub fn predates_tries(&self) -> bool {
-        self.engine == ENGINE_BEFORE_TRIES || !self.engine.contains('+')
-    }
-
-    /// Marks answers from stored progress as [given in such a release](Self::predates_tries).
-    #[doc(hidden)]
-    #[must_use]
-    pub fn dated_before_tries(self) -> Self {
-        Self { engine: ENGINE_BEFORE_TRIES.to_owned(), ..self }
+    pub fn is_same_try(&self, other: &Self) -> bool {
+        Self { name: other.name.clone(), engine: other.engine.clone(), depth: other.depth, ..self.clone() } == *other
     }
 
     /// Checks that it was made for this exercise.
@@ -227,12 +233,16 @@ impl Submission {
     /// faults started by hand.
     #[must_use]
     pub fn text(&self) -> Option<String> {
-        self.text_with_provenance(&Provenance::default())
+        self.fields_text(&Provenance::default())
     }
 
-    /// Like [`Self::text`], including the provenance.
+    /// The file to hand in, which adds the provenance and a checksum to [`Self::text`].
     #[must_use]
     pub fn text_with_provenance(&self, provenance: &Provenance) -> Option<String> {
+        self.fields_text(provenance).map(with_checksum)
+    }
+
+    fn fields_text(&self, provenance: &Provenance) -> Option<String> {
         let mut text = format!(
             "submission = {SUBMISSION_VERSION}\nexercise = {}\nrevision = {}\nengine = {}\nseed = {}\n",
             toml_string(&self.exercise),
@@ -240,6 +250,9 @@ impl Submission {
             toml_string(&self.engine),
             self.seed
         );
+        if self.depth == Depth::Whole {
+            text.push_str("checks = \"whole\"\n");
+        }
         if let Some(name) = &self.name {
             let _ = writeln!(text, "name = {}", toml_string(name));
         }

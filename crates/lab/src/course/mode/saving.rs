@@ -1,7 +1,7 @@
 //! Erases, imports and exports the student's progress, and saves submissions as files.
 
-use replicarium_course::Submission;
 use replicarium_course::progress::{Progress, StoredProgress};
+use replicarium_course::{Submission, with_checksum};
 use replicarium_engine::sim::Content;
 use replicarium_engine::text::{listed, quoted};
 use replicarium_scenario::Decoded;
@@ -141,7 +141,7 @@ impl CourseState {
         let name = file_name(&submission);
         let is_downloaded = deliver(delivery, &name, &text);
         let shown = opened.last_submission.as_deref().cloned().unwrap_or_else(|| opened.answered());
-        if (Submission { name: shown.name.clone(), engine: shown.engine.clone(), ..submission }) != shown
+        if !submission.is_same_try(&shown)
             && let Some(score) = opened.standing.score()
         {
             out.info(format!("The submission holds your earlier try that counts, with {score}."));
@@ -152,9 +152,10 @@ impl CourseState {
 }
 
 fn file_text(progress: &Progress) -> String {
+    let text = with_checksum(progress.text());
     match platform::account() {
-        Some(account) => account.mark(progress.text()),
-        None => progress.text(),
+        Some(account) => account.mark(text),
+        None => text,
     }
 }
 
