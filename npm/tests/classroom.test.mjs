@@ -25,7 +25,7 @@ test("a class is graded as by the Rust program, from a folder or a zip", (t) => 
     "class/Student B_12_assignsubmission_file/a.toml": GOOD.replace(/338 ms|0\.338 s/, "900 ms"),
     "class/Student C_13_assignsubmission_file/a.pdf": "%PDF-1.4",
     "class/.DS_Store": "x",
-    "roster.csv": "name;email\nZoë Sample;zoe@example.org\nStudent D;d@example.org\n",
+    "roster.csv": "Identifier;Name;Maximum Grade\nParticipant 11;Zoë Sample;10\nParticipant 12;Student B;10\nParticipant 14;Student D;10\n",
   });
   execFileSync("python3", ["-m", "zipfile", "--create", "class.zip", "class"], { cwd: folder });
   const grade = (input, format) => {

@@ -14,7 +14,7 @@ const SUBMISSION = readFileSync("released/fa610d4f/submissions/lose-an-ok.toml",
 function teachersFolder(t) {
   const folder = temporaryFolder(t, {
     "my-exercise.toml": readFileSync("released/fa610d4f/exercises/lose-an-ok.toml"),
-    "astudent_21_901_a.toml": SUBMISSION,
+    "student-a.toml": SUBMISSION,
     "worksheet.csv": "Identifier,Full name,Maximum Grade\nParticipant 11,Student A,100.00\n",
     "gradebook.csv": 'Student,ID,Section,Week 3 (417)\nPoints Possible,,,10\n"A, Student",21,Lab 1,\n',
     "groups.csv": 'name,canvas_user_id,group_name\n"A, Student",21,Red\n',
@@ -23,7 +23,8 @@ function teachersFolder(t) {
     "roster.csv": "id\n100017\n",
     "class.csv": "name,id\nStudent A,100017\n",
   });
-  execFileSync("python3", ["-m", "zipfile", "--create", "submissions.zip", "astudent_21_901_a.toml"], { cwd: folder });
+  // Each command has another roster, and all of them list the student whose name this file has.
+  execFileSync("python3", ["-m", "zipfile", "--create", "submissions.zip", "student-a.toml"], { cwd: folder });
   return folder;
 }
 

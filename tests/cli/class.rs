@@ -176,7 +176,7 @@ fn the_rows_of_namesakes_say_that_the_match_is_ambiguous() {
         assert_mentions(&rows[row]["error"], "the match is ambiguous");
         assert_mentions(&rows[row]["notes"], "Twin_2_assignsubmission_file");
     }
-    for format in ["table", "moodle", "html"] {
+    for format in ["table", "html"] {
         let ended = grade(&download, &["--roster", &roster, "--format", format]);
         assert_eq!(ended.out.matches("the match is ambiguous").count(), 2, "{}", ended.out);
         assert!(!(ended.out + &ended.err).to_lowercase().contains("nothing"), "{format}");
@@ -189,7 +189,7 @@ fn notes_tell_namesakes_apart() {
         file("roster-notes.csv", b"Identifier,Name\nParticipant 1,Twin\nParticipant 2,Twin\nParticipant 3,Twin\n");
     let files: &Files<'_> =
         &[("Twin_1_assignsubmission_file/a.toml", PASS), ("Twin_2_assignsubmission_file/a.toml", PASS)];
-    let ended = grade(&zip("notes.zip", files), &["--roster", &roster, "--format", "moodle"]);
+    let ended = grade(&zip("notes.zip", files), &["--roster", &roster, "--format", "moodle", "--points", "3"]);
     for note in
         ["Twin (Moodle 1): Identical to the submission of Twin (Moodle 2)", "submitted nothing: Twin (Moodle 3)"]
     {

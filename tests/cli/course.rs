@@ -100,13 +100,13 @@ fn saved_answers_keep_their_best_try_and_their_streak() {
 fn every_file_is_graded_or_listed_and_no_format_shows_an_incomplete_total() {
     let foreign = GOOD.replace("lose-an-ok", "serve-rot");
     let files: &Files<'_> = &[
-        ("A_1_assignsubmission_file/all.toml", PROGRESS.as_bytes()),
-        ("A_1_assignsubmission_file/notes.pdf", PDF),
-        ("A_1_assignsubmission_file/other.toml", foreign.as_bytes()),
-        ("B_2_assignsubmission_file/cut.toml", &PASS[..30]),
-        ("B_2_assignsubmission_file/dose.toml", DOSE),
+        ("a_1_901_all.toml", PROGRESS.as_bytes()),
+        ("a_1_902_notes.pdf", PDF),
+        ("a_1_903_other.toml", foreign.as_bytes()),
+        ("b_2_904_cut.toml", &PASS[..30]),
+        ("b_2_905_dose.toml", DOSE),
     ];
-    let roster = file("listed.csv", b"name,id\nA,a1\nB,b2\n");
+    let roster = file("listed.csv", b"Student,ID,SIS User ID,Section\nPoints Possible,,,\nA,1,a1,\nB,2,b2,\n");
     let graded = |options: &[&str]| grade("listed", files, &[&["--roster", &roster, "--format"], options].concat());
     let rows = graded(&["json"]).json();
     assert_eq!([rows[0]["total"].as_u64(), rows[1]["total"].as_u64()], [Some(9), None]);
@@ -114,15 +114,15 @@ fn every_file_is_graded_or_listed_and_no_format_shows_an_incomplete_total() {
     for (options, expected) in [
         (&["table"][..], ["missing     9\n", "missing     not graded\n"]),
         (&["excel"], ["A,a1,,1,8,,9,12,graded", "B,b2,,,8,,not graded,12,ungradable"]),
-        (&["moodle", "--points", "100"], ["A,,a1,,75,100,", "B,,b2,,,100,"]),
-        (&["moodle"], ["Feedback comments,the-flood,keep-the-dose,lose-an-ok\n", ",1,8,0\n"]),
-        (&["canvas"], ["A,,a1,,,1,8,0,9\n", "B,,b2,,,,,,\n"]),
-        (&["canvas", "--assignment", "Week 1"], ["A,,a1,,,9\n", "B,,b2,,,\n"]),
+        (&["moodle", "--points", "100"], ["Feedback comments\n", "A,,a1,,75,100,"]),
+        (&["canvas"], [",1,8,3,12\n", "A,1,a1,,,1,8,0,9\n"]),
+        (&["canvas", "--assignment", "Week 1", "--points", "12"], [",Week 1\n", "A,1,a1,,,9\n"]),
         (&["html"], ["<h1>Clinic &lt;IT&gt;</h1>", ">not graded</td>"]),
         (&["junit"], ["name=\"Keep the dose\"/>", "<error "]),
     ] {
         let ended = graded(options);
         assert!(expected.iter().all(|text| ended.out.contains(text)), "{}", ended.out);
+        assert!(!matches!(options[0], "moodle" | "canvas") || !ended.out.contains("b2"), "{}", ended.out);
         let all = ended.out + &ended.err;
         assert!(["is a PDF", "serve-rot", "invalid TOML"].iter().all(|reason| all.contains(reason)), "{all}");
     }
@@ -166,6 +166,17 @@ fn canvas_gets_scores_out_of_the_maximum_that_it_already_has() {
 }
 
 #[test]
+fn a_skipped_exercise_keeps_the_mark_that_canvas_has() {
+    let files: &Files<'_> = &[("a_5_1_answer.toml", PASS), ("b_6_2_answer.toml", PASS)];
+    let graded = |roster: &str| {
+        grade("skipped", files, &["--roster", &file("skipped.csv", roster.as_bytes()), "--format", "canvas"])
+    };
+    let ended = graded("Student,ID,Section,Keep the dose (7)\nPoints Possible,,,8\nA,5,S,EX\nB,6,S,\nC,7,S,4\n");
+    assert!(ended.out.ends_with("\nA,5,,,S,0,EX,3,3\nB,6,,,S,0,0,3,3\n"), "{}{}", ended.out, ended.err);
+    assert!(graded("name\nA\nB\n").refusal().contains("needs the export of Canvas's gradebook"));
+}
+
+#[test]
 fn ignored_files_dont_count_towards_the_limits_of_an_archive() {
     let names: Vec<String> = (0..250).map(|number| format!(".git/{number}")).collect();
     let files: Vec<_> = names.iter().map(|name| (name.as_str(), PDF)).chain([("a.toml", PASS)]).collect();
@@ -193,6 +204,10 @@ fn across_revisions_the_best_share_counts_and_partial_work_is_never_full() {
     let best = replicarium(&["grade", &format!("{course}/three.toml"), &class, "--format", "json"]).json();
     assert_eq!([&best[0]["grade"]["score"], &best[1]["grade"]["score"]], [2, 8]);
     assert_eq!(replicarium(&["grade", &course, &class, "--format", "json"]).json()[1]["total"], 2.67);
+    let alone =
+        |format| replicarium(&["grade", &format!("{course}/three.toml"), &format!("{class}/2"), "--format", format]);
+    assert_eq!(alone("gradescope").json()["score"], 2.67);
+    assert!(alone("csv").out.contains(",61,2.67,3,false,1.33,1.33,0,"), "{}", alone("csv").out);
 }
 
 /// Saved progress that calls `lose-an-ok` solved, and has a current answer to `keep-the-dose` but no tries.

@@ -30,21 +30,54 @@ fn the_moodle_file_is_a_grading_worksheet_on_the_assignments_scale() {
     let ended = grade(&download, &["--roster", &roster, "--format", "moodle"]);
     let starts = [
         "Identifier,Full name,Email address,ID number,Username,Grade,Maximum Grade,Last modified (grade),Feedback comments",
-        "Participant 12,Student B,b@example.org,,,,100,,\"This submission can't be graded: \"\"&lt;b&gt;.pdf",
         "Participant 11,Zoë Sample,zoe@example.org,,,33.33,100,,",
-        "Participant 13,Student C,c@example.org,,,,100,,Nothing was submitted.",
     ];
     assert_eq!(lines(&ended.out).len(), starts.len());
     for (line, start) in lines(&ended.out).into_iter().zip(starts) {
         assert!(line.starts_with(start), "{line}");
     }
     assert!(ended.err.contains("note: Student B: \"<b>.pdf\" is a PDF"), "{}", ended.err);
-    assert!(grade(&download, &["--format", "moodle", "--points", "7.5"]).out.contains("11,Zoë Sample,,,,2.5,7.5,"));
+}
+
+#[test]
+fn no_gradebook_is_written_while_its_students_or_its_scale_are_uncertain() {
+    let worksheet = "Identifier,Full name,Status,Maximum Grade\nParticipant 11,Student A,Submitted,100.00\n";
+    let export = "Student,ID,Section,Week 3 (417)\nPoints Possible,,,10\n\"A, Student\",21,Lab 1,\n";
+    let own = "name,id\nStudent A,1001\nStudent B,1002\n";
+    let in_moodle = "Student A_11_assignsubmission_file/a.toml";
+    let in_canvas = "astudent_21_901_a.toml";
+    let stale = worksheet.replace("Submitted", "No submission");
+    for (path, roster, options, needed) in [
+        (in_moodle, None, &["moodle", "--points", "3"][..], "needs --roster"),
+        (in_canvas, None, &["canvas", "--points", "3"], "needs --roster"),
+        (in_moodle, Some(own), &["moodle", "--points", "3"], "needs the assignment's grading worksheet"),
+        (in_moodle, Some(worksheet), &["moodle", "--points", "10"], "out of 100, not 10"),
+        (in_moodle, Some(stale.as_str()), &["moodle"], "download both again"),
+        ("Red_12_assignsubmission_file/a.toml", Some(worksheet), &["moodle"], "Not on the roster"),
+        ("hw_1_2_final.toml", Some(export), &["canvas", "--assignment", "Week 3"], "Not on the roster"),
+        (in_canvas, Some(export), &["canvas", "--assignment", "Week 4"], "no assignment \"Week 4\""),
+        (in_canvas, Some(own), &["canvas"], "give the maximum as --points"),
+        ("1001/a.toml", Some(own), &["moodle"], "the maximum as --points"),
+        ("1002/a.toml", Some(own), &["moodle", "--points", "3"], "name different students"),
+        ("1002/a.toml", Some(own), &["canvas", "--points", "3"], "name different students"),
+        ("a.toml", Some("name\nStudent A\n"), &["moodle", "--points", "3"], "needs an ID or an email address"),
+        ("a.toml", Some("name\nStudent A\n"), &["canvas", "--points", "3"], "needs an ID or an email address"),
+    ] {
+        let download = zip("uncertain-marks.zip", &[(path, GOOD.replace("=Ada", "Student A").as_bytes())]);
+        let roster = roster.map(|text| file("uncertain-marks.csv", text.as_bytes()));
+        let to = file("uncertain-marks-grades.csv", b"earlier");
+        let mut arguments = [&["--to", &to, "--format"], options].concat();
+        arguments.extend(roster.iter().flat_map(|roster| ["--roster", roster]));
+        let ended = grade(&download, &arguments);
+        assert!(ended.refusal().contains(needed), "{path} {options:?}: {}", ended.err);
+        assert_eq!(fs::read(to).unwrap(), b"earlier");
+    }
 }
 
 /// Grades one participant with 1 of 3 points, with a worksheet that has this last column.
 fn with_column(name: &str, heading: &str, cell: &str, format: &str) -> Ended {
-    let worksheet = format!("Identifier,Full name,{heading}\nParticipant 11,Student A,\"{cell}\"\n");
+    let other = if heading == "Status" { "Maximum Grade" } else { "Other" };
+    let worksheet = format!("Identifier,Full name,{heading},{other}\nParticipant 11,Student A,\"{cell}\",3\n");
     let roster = file(&format!("{name}.csv"), worksheet.as_bytes());
     let download = zip(&format!("{name}.zip"), &[("Student A_11_assignsubmission_file/a.toml", &partial())]);
     grade(&download, &["--roster", &roster, "--format", format])
@@ -70,7 +103,7 @@ fn a_moodle_maximum_may_have_any_number_of_decimals() {
         let ended = with_column("maximum", "Maximum Grade", maximum, "moodle");
         assert!(ended.out.contains(&format!("Student A,,,,{grade},")), "{}{}", ended.out, ended.err);
     }
-    assert!(with_column("maximum", "Maximum Grade", "7.125", "moodle").refusal().contains("give one with --points"));
+    assert!(with_column("maximum", "Maximum Grade", "7.125", "moodle").refusal().contains("change it on the platform"));
 }
 
 #[test]
@@ -83,7 +116,7 @@ fn points_are_not_written_for_a_moodle_scale() {
 #[test]
 fn the_canvas_file_has_the_assignments_column_and_points() {
     let export = "Student,ID,SIS User ID,SIS Login ID,Section,Week 3 (417),Current Score\n,,,,,Manual Posting,\n\
-                  \x20   Points Possible,,,,,6.00,(read only)\n\"Sample, Zoë\",21,007,zoe,Lab 1,,\n\"B, Student\",22,008,b,Lab 2,,\n";
+                  \x20   Points Possible,,,,,6.00,(read only)\n\"Sample, Zoë\",21,007,zoe,Lab 1,,\n\"B, Student\",22,008,b,Lab 2,4,\n";
     let roster = file("canvas-export.csv", export.as_bytes());
     let download = zip("gradebook-canvas.zip", &[("samplezoë_21_901_a.toml", &partial())]);
     let ended = grade(&download, &["--roster", &roster, "--format", "canvas", "--assignment", "week 3"]);
@@ -91,21 +124,17 @@ fn the_canvas_file_has_the_assignments_column_and_points() {
         "Student,ID,SIS User ID,SIS Login ID,Section,Week 3 (417)",
         "Points Possible,,,,,6",
         "\"Sample, Zoë\",21,007,zoe,Lab 1,2",
-        "\"B, Student\",22,008,b,Lab 2,",
     ];
     assert_eq!(lines(&ended.out), expected);
     // Canvas would treat a number in the ID column as one of its own user IDs.
     let own = file("canvas-own.csv", "name,id\nZoë Sample,007\nStudent B,21\n".as_bytes());
-    let ended = grade(&download, &["--roster", &own, "--format", "canvas"]);
-    assert_eq!(lines(&ended.out)[2..], ["Zoë Sample,21,007,,,1", "Student B,,21,,,"]);
+    let ended = grade(&download, &["--roster", &own, "--format", "canvas", "--points", "3"]);
+    assert_eq!(lines(&ended.out)[2..], ["Zoë Sample,21,007,,,1"]);
 }
 
 #[test]
-fn a_gradebook_is_not_written_with_a_row_that_the_platform_would_drop() {
+fn an_option_that_does_not_fit_is_refused() {
     let class = folder("gradebook-unknown", &[("a.toml", PASS)]);
-    for format in ["moodle", "canvas"] {
-        assert!(grade(&class, &["--format", format]).refusal().contains("needs an ID or an email address"));
-    }
     assert!(grade(&class, &["--points", "10"]).refusal().contains("--points needs --format"));
     let submission = format!("{class}/a.toml");
     assert!(grade(&submission, &["--to", &submission]).refusal().contains("would overwrite"));
@@ -189,7 +218,7 @@ fn the_teachers_page_says_when_it_cannot_tell_the_beliefs() {
 fn a_moodle_draft_counts_only_on_request() {
     for status in ["Draft (not submitted) -  - ", "Reopened"] {
         let ended = with_column("draft", "Status", status, "moodle");
-        assert!(lines(&ended.out)[1].starts_with("Participant 11,Student A,,,,,3,"), "{}", ended.out);
+        assert_eq!(lines(&ended.out).len(), 1, "{}", ended.out);
         assert!(
             ended.err.contains("never submitted") && ended.err.contains("--drafts it gets 1 of 3"),
             "{}",
@@ -201,7 +230,6 @@ fn a_moodle_draft_counts_only_on_request() {
     let row = &grade(&download, &["--roster", &roster, "--drafts", "--format", "json"]).json()[0];
     assert_eq!(row["grade"]["score"], 1);
     assert_eq!(row["notes"][1], "Uploaded as a draft, and never submitted.");
-    assert!(with_column("draft", "Status", "No submission", "moodle").err.contains("but there is a file"));
 }
 
 #[test]
@@ -216,8 +244,6 @@ fn a_worksheet_in_another_language_has_its_drafts_late_work_and_groups() {
     let download = zip("german.zip", &files.map(|path| (path, PASS)));
     let ended = grade(&download, &["--roster", &roster, "--format", "moodle"]);
     assert!(ended.out.contains("Teilnehmer/in11,Student A,,,,6,6,"), "{}{}", ended.out, ended.err);
-    assert!(ended.out.contains("Teilnehmer/in12,Student B,,,,,6,"), "{}", ended.out);
+    assert!(!ended.out.contains("Student B"), "{}", ended.out);
     assert!(ended.err.contains("Student A: Submitted late."), "{}", ended.err);
-    let ended = grade(&download, &["--roster", &roster, "--format", "moodle", "--points", "10"]);
-    assert!(ended.err.contains("the worksheet's assignment is out of 6"), "{}", ended.err);
 }

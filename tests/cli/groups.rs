@@ -39,9 +39,7 @@ fn each_member_of_a_moodle_group_gets_its_grade() {
     let notes = [revision, "Submitted by the group \"Red\".", "Identical to the submission of Student E."];
     assert_eq!(rows[2]["notes"], serde_json::json!(notes));
     let csv = run("moodle", &roster, files, &["--format", "moodle"]).out;
-    for row in ["Participant 13,Student C,C@example.org,,,100,", "Participant 12,Student B,B@example.org,,,,100,"] {
-        assert!(csv.contains(row), "{csv}");
-    }
+    assert!(csv.contains("Participant 13,Student C,C@example.org,,,100,") && !csv.contains("Student B"), "{csv}");
 }
 
 #[test]
@@ -96,9 +94,10 @@ fn anonymous_moodle_submissions_are_matched_by_number() {
 }
 
 #[test]
-fn a_moodle_gradebook_without_a_worksheet_comes_with_a_warning() {
+fn without_a_worksheet_the_number_of_a_moodle_folder_is_no_student_id() {
     let download = zip("groups/alone.zip", &[("Red_12_assignsubmission_file/a.toml", PASS)]);
-    assert!(grade(&download, &["--format", "moodle"]).err.contains("if students submitted in groups"));
+    let csv = grade(&download, &["--format", "csv"]).out;
+    assert!(csv.ends_with(",Red,,,graded,\n"), "{csv}");
 }
 
 #[test]
@@ -130,12 +129,8 @@ fn each_member_of_a_canvas_group_gets_its_grade() {
     let files: &Files<'_> = &[("team2_24_902_a.toml", &partial()), ("team_1_LATE_22_901_a.toml", PASS)];
     let options = ["--format", "canvas", "--assignment", "Week 3", "--points", "6"];
     let ended = run("canvas", CANVAS_GROUPS, files, &options);
-    let expected = [
-        "\"D, Student\",24,004,d,Lab 2,2",
-        "\"A, Student\",21,001,a,Lab 1,6",
-        "\"B, Student\",22,002,b,Lab 1,6",
-        "\"C, Student\",1,003,c,Lab 2,",
-    ];
+    let expected =
+        ["\"D, Student\",24,004,d,Lab 2,2", "\"A, Student\",21,001,a,Lab 1,6", "\"B, Student\",22,002,b,Lab 1,6"];
     assert_eq!(ended.out.lines().skip(2).collect::<Vec<_>>(), expected, "{}", ended.err);
     assert_eq!(ended.err.matches("Submitted late.").count(), 2, "{}", ended.err);
 }

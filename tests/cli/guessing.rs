@@ -60,15 +60,17 @@ fn a_lucky_third_guess_earns_nothing_and_is_no_first_try() {
     assert_mentions(&row("third", &text, &["--first-try"])["error"], "not a first try, but try 3");
 
     let path = file("guessing/Ann_11_assignsubmission_file_a.toml", text.as_bytes());
-    let written = |options: &[&str]| replicarium(&[&["grade", ID, &path, "--format"], options].concat()).out;
-    assert!(written(&["csv"]).ends_with(",graded,3\n"));
-    assert!(written(&["moodle"]).contains("Tries: 3."));
+    let worksheet = file("guessing/worksheet.csv", b"Identifier,Full name,Maximum Grade\nParticipant 11,Ann,10\n");
+    let written = |format| replicarium(&["grade", ID, &path, "--roster", &worksheet, "--format", format]).out;
+    assert!(written("csv").ends_with(",graded,3\n"));
+    assert!(written("moodle").contains("Tries: 3."));
 }
 
 #[test]
-fn deleting_lines_never_raises_a_mark() {
+fn deleting_lines_never_raises_a_mark_even_without_a_checksum() {
     let without = |text: &str, keys: &[&str]| {
-        text.lines().filter(|line| !keys.iter().any(|key| line.starts_with(key))).collect::<Vec<_>>().join("\n")
+        let is_deleted = |line: &str| keys.iter().chain(&["checksum"]).any(|key| line.starts_with(key));
+        text.lines().filter(|line| !is_deleted(line)).collect::<Vec<_>>().join("\n")
     };
     let incomplete = after(5, [true]);
     let after_a_miss = after(5, [false].into_iter().chain(whole_streak()));

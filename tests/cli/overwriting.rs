@@ -144,7 +144,8 @@ fn an_earlier_report_in_any_format_is_no_student() {
         let rows = || replicarium(&[&grade[..], &["json"]].concat()).json();
         let expected = rows();
         for format in "table json csv excel moodle canvas html junit gradescope prairielearn classroom50".split(' ') {
-            let ended = replicarium(&[&grade[..], &[format, "--to", &report]].concat());
+            let points: &[&str] = if matches!(format, "moodle" | "canvas") { &["--points", "10"] } else { &[] };
+            let ended = replicarium(&[&grade[..], &[format, "--to", &report], points].concat());
             assert_ne!(ended.code, Some(2), "{format}: {}", ended.err);
             assert_eq!(rows(), expected, "{format}");
         }

@@ -55,8 +55,9 @@ impl Canvas {
             let mut earned = 0.0;
             let mut possible = 0.0;
             for (column, heading) in table.header.iter().enumerate().skip(5) {
-                // Canvas computes the total itself, and leaves out empty cells.
-                if heading != "Final Points" && !row[column].is_empty() {
+                assert!(!row[column].is_empty(), "an empty cell would erase a mark in {heading}");
+                // Canvas computes the total itself.
+                if heading != "Final Points" {
                     earned += number(&row[column]);
                     // An existing assignment keeps its maximum.
                     possible += self.assignments.get(heading).copied().unwrap_or(number(&table.rows[0][column]));
@@ -119,7 +120,7 @@ impl Moodle {
         let table = Table::read(text);
         let [identifier, _, grade, _, _] = self.language.headings.map(|heading| table.column(heading));
         let mut grades = BTreeMap::new();
-        for row in table.rows.iter().filter(|row| !row[grade].is_empty()) {
+        for row in &table.rows {
             // Moodle cuts off as many bytes as its word for a participant has.
             let participant = row[identifier][self.language.participant.len()..].parse().expect("a number follows");
             let points = number(&row[grade]);

@@ -10,19 +10,20 @@ use serde_json::{Value, json};
 use super::ungradable;
 use crate::results::{Points, Row};
 
-/// Gradescope's `results.json`.
-pub fn gradescope(row: &Row) -> Value {
+/// Gradescope's `results.json`. It has no maximum of its own, so the points of an earlier revision are scaled.
+pub fn gradescope(row: &Row, maximum: u32) -> Value {
+    let scaled = |points: Points| row.scaled(points, Points::whole(maximum));
     let test = |(criterion, points): (&CriterionReport, Points)| {
         json!({
             "name": criterion.title,
-            "score": points,
-            "max_score": criterion.maximum,
+            "score": scaled(points),
+            "max_score": scaled(Points::whole(criterion.maximum)),
             "status": if criterion.passed { "passed" } else { "failed" },
             "output": criterion.feedback,
         })
     };
     json!({
-        "score": row.score().unwrap_or_default(),
+        "score": scaled(row.score().unwrap_or_default()),
         "output": row.grade.as_ref().map_or_else(|| ungradable(row), summary),
         // The output may quote the student's text, and Gradescope would render it as HTML.
         "output_format": "text",

@@ -67,7 +67,7 @@ pub fn csv(book: &Gradebook<'_>) -> Result<String> {
     let mut records = vec![header.into_iter().map(str::to_owned).collect()];
     for (student, total) in book.totals.iter().enumerate() {
         let mut record =
-            [total.student.name.as_str(), total.student.any_id(), &total.student.email].map(str::to_owned).to_vec();
+            [total.student.name.as_str(), total.student_id(), &total.student.email].map(str::to_owned).to_vec();
         record.extend(cells(book, student, ""));
         let files = [std::slice::from_ref(&total.file), &total.other_files].concat().join(", ");
         record.extend([

@@ -4,6 +4,7 @@ use anyhow::Result;
 use replicarium_engine::text::visible;
 
 use super::Class;
+use crate::results::Points;
 
 /// Excel reads a CSV file as UTF-8 only if it begins with this.
 pub const BYTE_ORDER_MARK: &str = "\u{feff}";
@@ -15,12 +16,15 @@ pub fn csv(class: &Class<'_>) -> Result<String> {
         ["error", "notes", "student_name", "student_id", "student_email", "submission_status", "submission_tries"];
     let header = [&["submission", "name", "seed", "score", "maximum", "passed"], ids.as_slice(), &last].concat();
     let mut records = vec![header.into_iter().map(str::to_owned).collect()];
+    // An earlier revision may have another maximum.
+    let maximum = Points::whole(class.exercise.maximum());
     for row in class.rows {
         let mut record = vec![row.file.clone(), row.typed_name().to_owned()];
         if let Some(grade) = &row.grade {
-            let score = |id: &&str| grade.criteria.iter().find(|one| one.id == *id).map(|one| one.score.to_string());
+            let scaled = |points: u32| row.scaled(Points::whole(points), maximum).to_string();
+            let score = |id: &&str| grade.criteria.iter().find(|one| one.id == *id).map(|one| scaled(one.score));
             record.push(grade.seed.clone());
-            record.extend([grade.score.to_string(), grade.maximum.to_string(), grade.passed.to_string()]);
+            record.extend([scaled(grade.score), maximum.to_string(), grade.passed.to_string()]);
             record.extend(ids.iter().map(|id| score(id).unwrap_or_default()));
         }
         record.resize(6 + ids.len(), String::new());
@@ -28,7 +32,7 @@ pub fn csv(class: &Class<'_>) -> Result<String> {
         let notes = row.all_notes().collect::<Vec<_>>().join(" ");
         let problem = row.problem().unwrap_or_default();
         let tries = row.tries.map_or_default(|tries| tries.to_string());
-        let rest = [problem, &notes, &student.name, student.any_id(), &student.email, row.status.into(), &tries];
+        let rest = [problem, &notes, &student.name, row.student_id(), &student.email, row.status.into(), &tries];
         record.extend(rest.map(str::to_owned));
         records.push(record);
     }

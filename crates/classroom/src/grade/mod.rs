@@ -2,6 +2,7 @@
 
 mod destination;
 mod output;
+mod recipients;
 
 use std::path::{Path, PathBuf};
 
@@ -69,7 +70,7 @@ pub struct Arguments {
     /// Write to this file instead of the standard output.
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
-    /// For moodle and canvas: scale scores to this maximum, unless Canvas's gradebook already has one [default: the roster's, or else the exercise's]
+    /// For moodle and canvas: the assignment's maximum, if the roster doesn't have it.
     #[arg(long, value_name = "N")]
     points: Option<Points>,
     /// For canvas: the name of the assignment [default: the title of the exercise]
@@ -116,11 +117,16 @@ enum Format {
 }
 
 impl Arguments {
-    /// Refuses options that would have no effect.
+    /// Refuses options that would have no effect, or that don't work without another.
     fn check(&self) -> Result<()> {
         let format = self.format;
         let is_gradebook = matches!(format, Format::Moodle | Format::Canvas);
         ensure!(self.points.is_none() || is_gradebook, "--points needs --format moodle or --format canvas");
+        ensure!(
+            self.roster.is_some() || !is_gradebook,
+            "this format needs --roster, so that each mark goes to the right student; give Moodle's grading worksheet, \
+             or the export of Canvas's gradebook"
+        );
         ensure!(self.assignment.is_none() || format == Format::Canvas, "--assignment needs --format canvas");
         ensure!(self.site.is_none() || format == Format::Html, "--site needs --format html");
         ensure!(self.assignment_key.as_ref().is_none_or(|key| !key.trim().is_empty()), "--assignment-key is empty");

@@ -1,15 +1,15 @@
 //! Writes the results in the format that the arguments ask for.
 
-use anyhow::{Context as _, Result, anyhow, ensure};
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use replicarium_engine::text::quoted;
 
-use super::{Arguments, Format, LOCAL_SITE};
+use super::{Arguments, Format, LOCAL_SITE, recipients};
 use crate::export::autograder::{self, Fields};
 use crate::export::gradebook::{self, Assignment};
 use crate::export::{Class, course, csv, html, junit, labels, table};
 use crate::host::Host;
-use crate::results::{Column, Gradebook, Points, Row, Status};
-use crate::students::Roster;
+use crate::results::{Gradebook, Points, Row, Status};
+use crate::students::{CanvasAssignment, Roster};
 use crate::text::{count, json, list};
 
 /// Canvas computes this column itself, so its import doesn't take it for one more assignment.
@@ -47,13 +47,6 @@ impl Results<'_> {
         match self {
             Self::Exercise(class) => class.exercise.maximum(),
             Self::Course(book) => book.maximum(),
-        }
-    }
-
-    fn columns(&self) -> &[Column<'_>] {
-        match self {
-            Self::Exercise(_) => &[],
-            Self::Course(book) => &book.columns,
         }
     }
 
@@ -103,104 +96,84 @@ impl Exporter<'_> {
     }
 
     fn moodle(&self, results: &Results<'_>) -> Result<String> {
-        let rows = results.rows();
-        gradebook::check_moodle(rows, &self.roster)?;
-        if gradebook::has_unconfirmed_participants(rows, &self.roster) {
-            self.host.note(
-                "if students submitted in groups, don't upload these grades, because they would go to the wrong \
-                 students; give the grading worksheet as --roster, which also shows what is only a draft",
+        if let Some(scale) = &self.roster.scale {
+            bail!(
+                "the assignment uses the scale {}, so Moodle would skip grades in points; set its grade type to Point \
+                 and download the worksheet again, or use --format csv and enter the grades yourself",
+                quoted(scale)
             );
         }
-        let exercises = results.columns().iter().map(|column| Assignment {
-            heading: column.grader.id().to_owned(),
-            points: Points::whole(column.maximum()),
-            rows: &column.rows,
-            totals: (column.weight > 0).then_some(rows),
-        });
-        let points = self.scale(results, self.roster.maximum.as_deref())?;
-        if let Some(listed) = self.roster.maximum.as_deref().and_then(|text| text.parse::<Points>().ok())
-            && listed != points
-        {
-            self.host.note(&format!(
-                "scores are out of {points}, but the worksheet's assignment is out of {listed}, so it would show wrong \
-                 marks; leave out --points, or change the maximum grade in Moodle before you upload"
-            ));
+        recipients::check_moodle(results.rows(), &self.roster)?;
+        let listed = self.roster.maximum.as_deref().map(listed_points).transpose()?;
+        if let Some((listed, asked)) = listed.zip(self.arguments.points) {
+            ensure!(
+                listed == asked,
+                "the worksheet's assignment is out of {listed}, not {asked}; leave out --points, or change the maximum \
+                 grade in Moodle and download the worksheet again"
+            );
         }
-        gradebook::moodle(rows, points, &exercises.collect::<Vec<_>>(), &self.roster.wording)
+        let points = listed.or(self.arguments.points).context(
+            "the roster doesn't have the assignment's maximum grade; give the grading worksheet as --roster, or the \
+             maximum as --points",
+        )?;
+        gradebook::moodle(results.rows(), points, &self.roster.wording)
     }
 
     fn canvas(&self, results: &Results<'_>) -> Result<String> {
         let rows = results.rows();
-        gradebook::check_canvas(rows)?;
+        recipients::check_canvas(rows)?;
         let name = self.arguments.assignment.as_deref().unwrap_or(results.title());
-        let column = gradebook::canvas_column(&self.roster, name)?;
+        let existing = self.roster.assignment(name)?;
         let is_one_assignment =
-            column.is_some() || self.arguments.assignment.is_some() || self.arguments.points.is_some();
+            existing.is_some() || self.arguments.assignment.is_some() || self.arguments.points.is_some();
         if let Results::Course(book) = results
             && !is_one_assignment
         {
             return self.canvas_by_exercise(book);
         }
-        if column.is_none() && !self.roster.assignments.is_empty() {
+        let listed = existing.filter(|existing| existing.has_points()).map(|existing| listed_points(&existing.points));
+        let points = listed.transpose()?.or(self.arguments.points).with_context(|| {
+            format!(
+                "the roster has no assignment {} with points; name one of Canvas's gradebook with --assignment, or \
+                 give the maximum as --points",
+                quoted(name)
+            )
+        })?;
+        if existing.is_none() && !self.roster.assignments.is_empty() {
             self.host.note(&format!("the roster has no assignment {}; use --assignment to name one", quoted(name)));
         }
-        let (heading, listed) = column.unzip();
-        let points = match listed.and_then(|text| text.parse().ok()) {
-            Some(existing) => existing,
-            None => self.scale(results, listed)?,
-        };
         if self.arguments.points.is_some_and(|asked| asked != points) {
             self.host.note(&format!("scores are out of {points} despite --points, because Canvas keeps an assignment's maximum; change it there first"));
         }
-        gradebook::canvas(
-            rows,
-            &[Assignment { heading: heading.unwrap_or(name).to_owned(), points, rows, totals: None }],
-        )
+        gradebook::canvas(rows, &[assignment(name, existing, points, rows)], &self.roster)
     }
 
     fn canvas_by_exercise(&self, book: &Gradebook<'_>) -> Result<String> {
+        ensure!(
+            !self.roster.assignments.is_empty(),
+            "an assignment for each exercise needs the export of Canvas's gradebook as --roster, which has the existing \
+             maximums and marks; to import only the total, give --assignment and --points"
+        );
         self.host.note("each exercise is an assignment of its own; to import only the total, use --assignment");
         let mut assignments = Vec::new();
-        for column in &book.columns {
+        for column in book.counted() {
             let title = &column.grader.current().title;
             let is_unique = book.columns.iter().filter(|other| other.grader.current().title == *title).count() == 1;
             let name = if is_unique { title } else { column.grader.id() };
-            let (heading, listed) = gradebook::canvas_column(&self.roster, name)?.unzip();
-            let points = match listed {
-                Some(text) if column.weight > 0 => listed_points(text)?,
-                _ => listed.and_then(|text| text.parse().ok()).unwrap_or(Points::whole(column.maximum())),
-            };
-            if points != Points::whole(column.maximum()) {
+            let existing = self.roster.assignment(name)?;
+            let own = Points::whole(column.maximum());
+            let points = existing.map_or(Ok(own), |existing| listed_points(&existing.points))?;
+            if points != own {
                 self.host.note(&format!(
-                    "{} is out of {points} in Canvas and out of {} in the course, so Canvas will compute another \
+                    "{} is out of {points} in Canvas and out of {own} in the course, so Canvas will compute another \
                      total; change its points there, or import only the total with --assignment",
-                    quoted(name),
-                    column.maximum()
+                    quoted(name)
                 ));
             }
-            assignments.push(Assignment {
-                heading: heading.unwrap_or(name).to_owned(),
-                points,
-                rows: &column.rows,
-                totals: (column.weight > 0).then_some(&book.totals),
-            });
+            assignments.push(assignment(name, existing, points, &column.rows));
         }
-        let points = Points::whole(book.maximum());
-        assignments.push(Assignment { heading: CANVAS_TOTAL.to_owned(), points, rows: &book.totals, totals: None });
-        gradebook::canvas(&book.totals, &assignments)
-    }
-
-    fn scale(&self, results: &Results<'_>, listed: Option<&str>) -> Result<Points> {
-        match (self.arguments.points, listed) {
-            (Some(points), _) => Ok(points),
-            (None, Some(text)) => listed_points(text),
-            (None, None) => {
-                let maximum = results.maximum();
-                self.host
-                    .note(&format!("scores are out of {maximum}; if the assignment has another maximum, use --points"));
-                Ok(Points::whole(maximum))
-            }
-        }
+        assignments.push(assignment(CANVAS_TOTAL, None, Points::whole(book.maximum()), &book.totals));
+        gradebook::canvas(&book.totals, &assignments, &self.roster)
     }
 
     /// The result for a platform that needs a score, and can't record "not graded".
@@ -217,7 +190,7 @@ impl Exporter<'_> {
             Results::Course(book) => &book.sum(0, row.file.clone()),
         };
         if self.arguments.format == Format::Gradescope {
-            return json(&autograder::gradescope(row));
+            return json(&autograder::gradescope(row, results.maximum()));
         }
         if self.fields.has_invalid_submission() {
             self.host.note("Classroom 50 rejects a result unless its field submission begins with submit/");
@@ -259,6 +232,18 @@ impl Exporter<'_> {
     }
 }
 
+fn assignment<'a>(
+    name: &'a str,
+    existing: Option<&'a CanvasAssignment>,
+    points: Points,
+    rows: &'a [Row],
+) -> Assignment<'a> {
+    let heading = existing.map_or(name, |existing| &existing.heading);
+    Assignment { heading, points, rows, column: existing.map(|existing| existing.column) }
+}
+
 fn listed_points(text: &str) -> Result<Points> {
-    text.parse().map_err(|error: String| anyhow!("the roster's maximum grade {error}; give one with --points"))
+    text.parse().map_err(|error: String| {
+        anyhow!("the roster's maximum grade {error}; change it on the platform, and download the roster again")
+    })
 }

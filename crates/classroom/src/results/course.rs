@@ -160,7 +160,8 @@ impl<'a> Gradebook<'a> {
         missing.filter(|column| solved().any(|id| column.grader.has_name(id))).map(note).collect()
     }
 
-    fn counted(&self) -> impl Iterator<Item = &Column<'a>> {
+    /// The exercises that are not only practice.
+    pub fn counted(&self) -> impl Iterator<Item = &Column<'a>> {
         self.columns.iter().filter(|column| column.weight > 0)
     }
 

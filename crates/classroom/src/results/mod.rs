@@ -62,6 +62,10 @@ pub struct Row {
     pub notes: Vec<String>,
     #[serde(skip)]
     pub review: Review,
+    #[serde(skip)]
+    pub roster_line: Option<usize>,
+    #[serde(skip)]
+    pub is_disputed: bool,
     /// In a course's total, the points of each criterion. Unlike the grade, they keep the fractions of a scaled mark.
     #[serde(skip)]
     exact_points: Vec<Points>,
@@ -95,6 +99,8 @@ impl Row {
             other_files: Vec::new(),
             notes: Vec::new(),
             review: Review::default(),
+            roster_line: None,
+            is_disputed: false,
             exact_points: Vec::new(),
             fingerprint: None,
             unique_name: None,
@@ -112,6 +118,8 @@ impl Row {
     /// Adds what the platform and the roster say.
     fn with_student(mut self, work: &Work<'_>) -> Self {
         self.student = work.student.clone();
+        self.roster_line = work.roster_line;
+        self.is_disputed = work.is_disputed;
         self.late = work.is_late;
         self.notes.extend(work.notes.iter().cloned());
         if self.late {
@@ -137,7 +145,18 @@ impl Row {
     }
 
     pub fn score_out_of(&self, maximum: Points) -> Option<Points> {
-        Some(self.score()?.rescaled(Points::whole(self.grade.as_ref()?.maximum), maximum))
+        Some(self.scaled(self.score()?, maximum))
+    }
+
+    /// Some of the grade's points, if the whole grade were out of this maximum.
+    pub fn scaled(&self, points: Points, maximum: Points) -> Points {
+        self.grade.as_ref().map_or(points, |grade| points.rescaled(Points::whole(grade.maximum), maximum))
+    }
+
+    /// Without a roster, the number in a Moodle folder may be a group's, and is nobody's ID.
+    pub fn student_id(&self) -> &str {
+        let is_unconfirmed = self.roster_line.is_none() && !self.student.moodle_id.is_empty();
+        if is_unconfirmed { "" } else { self.student.any_id() }
     }
 
     pub fn has_passed(&self) -> bool {

@@ -121,7 +121,8 @@ impl<'a, 'r> Attributor<'a, 'r> {
         } else {
             notes.extend(self.ignored_number(upload));
         }
-        Attribution { work: Work { label, uploads: vec![upload], notes, ..Work::default() }, lines }
+        let is_disputed = Clue::typed(self.directory, &[upload]).iter().any(|clue| clue.lines.is_disjoint(&lines));
+        Attribution { work: Work { label, uploads: vec![upload], is_disputed, notes, ..Work::default() }, lines }
     }
 
     /// `label` is the name of the file or folder that seems to hold one student's work.

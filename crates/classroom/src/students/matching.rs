@@ -65,7 +65,8 @@ pub fn apply<'a>(unmatched: Vec<Work<'a>>, roster: &Roster) -> Vec<Work<'a>> {
         }
     }
     reject_shared_lines(&mut class, &mut matches, index.is_from("Canvas"));
-    let listed = |line: usize| Work { student: roster.students[line].clone(), ..Work::default() };
+    let listed =
+        |line: usize| Work { student: roster.students[line].clone(), roster_line: Some(line), ..Work::default() };
     let mut matched: Vec<Work<'a>> = Vec::new();
     let mut positions: BTreeMap<usize, usize> = BTreeMap::new();
     let mut candidates: BTreeMap<usize, Vec<String>> = BTreeMap::new();

@@ -18,8 +18,8 @@ use std::sync::Arc;
 use serde::Serialize;
 
 pub use self::joining::join_exercises;
-pub use self::platform::is_student_file;
-pub use self::roster::{ROSTER_SIZE_LIMIT_BYTES, Roster};
+pub use self::platform::{is_moodle_path, is_student_file};
+pub use self::roster::{CanvasAssignment, ROSTER_SIZE_LIMIT_BYTES, Roster};
 pub use self::worksheet::{Wording, is_worksheet_header};
 use crate::intake::Upload;
 
@@ -64,8 +64,11 @@ impl Student {
 
 /// A student with all of their files.
 #[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent of each other")]
 pub struct Work<'a> {
     pub student: Student,
+    /// The student's place in the roster.
+    pub roster_line: Option<usize>,
     /// The name of the student's file or folder, where no platform names the student.
     pub label: &'a str,
     pub uploads: Vec<&'a Upload>,
@@ -76,6 +79,8 @@ pub struct Work<'a> {
     pub is_draft: bool,
     /// Whether the student has no files, but some that could not be matched may be theirs.
     pub is_ambiguous: bool,
+    /// Whether another student's name or ID is typed into a file that no platform gives to this one.
+    pub is_disputed: bool,
     pub notes: Vec<String>,
 }
 
@@ -122,6 +127,7 @@ impl<'a> Work<'a> {
             self.members = other.members;
         }
         self.is_late |= other.is_late;
+        self.is_disputed |= other.is_disputed;
         self.notes.extend(other.notes);
         self.notes.dedup();
     }

@@ -18,6 +18,10 @@ pub fn is_student_file(name: &str) -> bool {
     moodle(name).is_some() || canvas(name).is_some()
 }
 
+pub fn is_moodle_path(path: &str) -> bool {
+    moodle_prefix(path).is_some()
+}
+
 /// The owner of each upload, where its path names one.
 pub fn owners(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Option<Owner>> {
     let groups = roster.iter().flat_map(|roster| &roster.enrollments).map(|enrollment| enrollment.group.as_str());

@@ -9,7 +9,7 @@ use unicode_normalization::UnicodeNormalization as _;
 
 use super::worksheet::{self, Wording};
 use super::{Student, names};
-use crate::text::is_number;
+use crate::text::{is_number, list};
 
 pub const ROSTER_SIZE_LIMIT_BYTES: usize = 16 << 20;
 const STUDENTS_LIMIT: usize = 20_000;
@@ -55,11 +55,34 @@ pub struct Roster {
     pub maximum: Option<String>,
     /// The grades of the `Scale` that a Moodle worksheet has instead of a maximum, separated by commas.
     pub scale: Option<String>,
-    /// The headings of a Canvas gradebook, each with its `Points Possible`.
-    pub assignments: Vec<(String, String)>,
+    /// The columns of a Canvas gradebook.
+    pub assignments: Vec<CanvasAssignment>,
+    /// The cells of each student's row.
+    rows: Vec<Vec<String>>,
     pub wording: Wording,
     /// What the teacher should check in the file.
     pub notes: Vec<String>,
+}
+
+#[derive(Debug)]
+pub struct CanvasAssignment {
+    pub column: usize,
+    /// The name and the ID, as in `Week 3 (417)`.
+    pub heading: String,
+    /// Its `Points Possible`.
+    pub points: String,
+}
+
+impl CanvasAssignment {
+    /// An assignment for extra credit is out of 0.
+    pub fn has_points(&self) -> bool {
+        self.points.contains(|letter| matches!(letter, '1'..='9'))
+    }
+
+    fn has_name(&self, name: &str) -> bool {
+        let title = self.heading.rsplit_once(" (").map_or(self.heading.as_str(), |(title, _)| title);
+        self.heading == name || title.to_lowercase() == name.to_lowercase()
+    }
 }
 
 /// What the roster says about a student's part in the assignment.
@@ -114,7 +137,9 @@ impl Roster {
         for record in roster.without_markdown(file, &records, at) {
             let place = || format!("{file}, line {}", record.line);
             if record.cells.iter().any(|cell| cell == "Points Possible") {
-                roster.assignments = header.cells.iter().cloned().zip(record.cells.iter().cloned()).collect();
+                let columns = header.cells.iter().cloned().zip(record.cells.iter().cloned()).enumerate();
+                roster.assignments =
+                    columns.map(|(column, (heading, points))| CanvasAssignment { column, heading, points }).collect();
                 continue;
             }
             if let Some(label) = record.summary_label() {
@@ -153,6 +178,7 @@ impl Roster {
             }
             roster.enrollments.push(enrollment);
             roster.students.push(student);
+            roster.rows.push(record.cells.clone());
         }
         ensure!(!roster.students.is_empty(), "{file} lists no students below its header");
         let is_cut_off = records.len() == at + STUDENTS_LIMIT + HEADER_ROWS;
@@ -161,6 +187,23 @@ impl Roster {
             "{file} lists more than {STUDENTS_LIMIT} students, the limit"
         );
         Ok(Self { wording: header.wording, ..roster })
+    }
+
+    pub fn is_worksheet(&self) -> bool {
+        self.students.iter().any(|student| !student.moodle_id.is_empty())
+    }
+
+    /// The assignment of this name in a Canvas gradebook.
+    pub fn assignment(&self, name: &str) -> Result<Option<&CanvasAssignment>> {
+        let found: Vec<_> = self.assignments.iter().filter(|assignment| assignment.has_name(name)).collect();
+        let headings: Vec<String> = found.iter().map(|assignment| quoted(&assignment.heading)).collect();
+        ensure!(found.len() <= 1, "the roster has the assignments {}; choose one with --assignment", list(&headings));
+        Ok(found.first().copied())
+    }
+
+    /// A student's cell in a column, unless it is empty.
+    pub fn cell(&self, line: usize, column: usize) -> Option<&str> {
+        self.rows[line].get(column).map(String::as_str).filter(|cell| !cell.is_empty())
     }
 
     /// The rows below the header. If the header is in a Markdown code block, only those in code blocks count.
