@@ -202,7 +202,8 @@ async function file(event) {
   const kept = version && (await caches.match(request.url, { cacheName: PREFIX + version }));
   const path = request.url.slice(registration.scope.length);
   const id = EXERCISE_FILE.exec(path)?.[1];
-  if (!kept && version && id && (await isAddedSince(path, version))) {
+  // A frame belongs to its host and is never reloaded, so it gets a new exercise from the network.
+  if (!kept && version && id && client.frameType !== "nested" && (await isAddedSince(path, version))) {
     const address = new URL(`#/course/${id}`, client.url);
     event.waitUntil(reloadEarlierRelease(client, version, address).catch(reportNoReload));
     return new Response(null, { status: 404 });

@@ -169,6 +169,23 @@ function cacheable(site) {
   };
 }
 
+test("a page in a frame gets the files of its own version from the worker, and a new exercise from the network", async () => {
+  let current = files;
+  const host = () => '<!doctype html><iframe src="/index.html#/course/one-copy" width="1200" height="760"></iframe>';
+  const site = await serve({ "/host": host, "/": (path) => current(path) });
+  const window = await visit(`${site.origin}/?lab`, WITH_WORKER);
+  await isKept(window);
+  await rests(window);
+  await window.goto(`${site.origin}/host`);
+  await within(window.frameLocator("iframe"))("exercise").waitFor();
+  current = extended;
+  const text = (path) => window.frames()[1].evaluate(async (path) => (await fetch(path)).text(), path);
+  // Without the page's version, the worker would wait and then ask the network.
+  assert.doesNotMatch(await text("exercises/one-copy.toml"), /# new/);
+  assert.equal(await text(ADDED), String(extended(ADDED)));
+  await window.context().close();
+});
+
 test("the browser's HTTP cache doesn't bring back the old page", async () => {
   let current = files;
   const site = await serve({ "/index.html": cacheable(() => current), "/": (path) => current(path) });
