@@ -14,16 +14,21 @@ const COMFORTABLE_HEIGHT = 760;
 const parent = window.parent;
 /** The origin of the embedding page, once it has asked to be told. */
 let listener = null;
+/** The progress that the page has reported last. An untrusted parent gets only the work that was done in this frame. */
+let lastProgress = NOTHING_DONE;
 let lastResult = null;
 let lastHeight = 0;
 
 class Refusal extends Error {}
 
-/** The origins that may embed the page and hear of results, as its owner lists them; any if there is no list. */
-function isWelcome(origin) {
-  const list = document.querySelector("meta[name='replicarium-embedders']")?.content.split(/\s+/).filter(Boolean);
-  return origin === location.origin || !list?.length || list.includes(origin);
-}
+/** The origins that the site's owner has listed as embedders. */
+const embedders = () => document.querySelector("meta[name='replicarium-embedders']")?.content.split(/\s+/).filter(Boolean) ?? [];
+
+/** Whether an origin may read the progress of everyone who has used this browser. */
+const isTrusted = (origin) => origin === location.origin || embedders().includes(origin);
+
+/** Without a list, any origin may embed the page. */
+const isWelcome = (origin) => isTrusted(origin) || !embedders().length;
 
 function post(origin, message) {
   parent.postMessage({ protocol: PROTOCOL, ...message }, origin);
@@ -37,13 +42,17 @@ function tell(message) {
 }
 
 function progress(text) {
-  return { event: "progress", exercise: lastOpened(text), exercises: standings(text), state: text };
+  const exercise = lastOpened(text) ?? /^#\/course\/([a-z0-9-]+)/.exec(location.hash)?.[1] ?? null;
+  return { event: "progress", exercise, exercises: standings(text), state: text };
 }
 
 /** The progress up to now, from where the page keeps it. */
 function kept() {
   if (window.name.startsWith(BEGINNING)) {
     return window.name;
+  }
+  if (!isTrusted(listener)) {
+    return lastProgress;
   }
   try {
     const site = "course" in document.documentElement.dataset ? `:${location.pathname.replace(/index\.html$/, "")}` : "";
@@ -101,6 +110,8 @@ async function obey(message, origin) {
   switch (message.command) {
     case "listen":
       listener = origin;
+      // `crates/lab/src/browser/embedding.rs` reads it.
+      document.documentElement.toggleAttribute("data-trusted-parent", isTrusted(origin));
       tell(progress(kept()));
       return {};
     case "open":
@@ -167,7 +178,10 @@ function tellHeight() {
 const soon = () => setTimeout(tellHeight, 50);
 
 addEventListener("message", hear);
-addEventListener("replicarium-progress", ({ detail }) => tell(progress(detail)));
+addEventListener("replicarium-progress", ({ detail }) => {
+  lastProgress = detail;
+  tell(progress(detail));
+});
 addEventListener("replicarium-result", ({ detail }) => {
   const { grade, ...rest } = JSON.parse(detail);
   // A try whose answers had been shown is practice, and has no result.

@@ -132,6 +132,44 @@ test("a page without an origin is refused with the reason", async () => {
   await window.context().close();
 });
 
+test("an unlisted page hears only of the work in its frame, and a listed one gets the browser's progress", async () => {
+  const listed = await serve({ "/": () => "<!doctype html><title>Course</title><body>" });
+  const unlisted = await serve({ "/": () => "<!doctype html><title>Course</title><body>" });
+  const files = folder(dist);
+  let meta = "";
+  const own = await serve({ "/": (path) => path === "index.html" ? String(files(path)).replace("<title>", `${meta}<title>`) : files(path) });
+  const window = await visit(`${own.origin}/embed/outside.html`);
+  const record = (exercise, student) => `[[record]]\nexercise = "${exercise}"\nstudent = "${student}"\ndone = true\ntries = 1\n`;
+  await window.evaluate((text) => localStorage.setItem("replicarium-course", text), `progress = 2\nstudent = "S-1002"\n
+    [[name]]\nstudent = "S-1001"\ntext = "Name 1"\n[[name]]\nstudent = "S-1002"\ntext = "Name 2"\n
+    ${record("failover", "S-1001")}${record("split-brain", "S-1002")}${record("one-copy", "")}`);
+  const embedIn = async ({ origin }) => {
+    await window.goto(origin);
+    await window.evaluate(async (module) => {
+      self.heard = [];
+      addEventListener("message", ({ data }) => heard.push(data));
+      self.page = (await import(module)).embed(document.body, { exercise: null });
+      await page.open("one-copy");
+      await page.open("waiting-for-some");
+    }, `${own.origin}/embed/replicarium.js`);
+  };
+  await embedIn(unlisted);
+  await takeLesson(window.frameLocator("iframe"));
+  await window.waitForFunction(() => heard.some(({ event }) => event === "result"));
+  const heard = await window.evaluate(() => self.heard);
+  assert.doesNotMatch(JSON.stringify(heard), /S-100|Name \d/i);
+  const progress = heard.filter(({ event }) => event === "progress");
+  assert.deepEqual([...new Set(progress.flatMap(({ exercises }) => Object.keys(exercises)))], ["waiting-for-some"]);
+  assert.deepEqual([progress.at(-1).exercise, progress.at(-1).exercises["waiting-for-some"].done], ["waiting-for-some", true]);
+  assert.match(heard.find(({ event }) => event === "result").result.submission, /lost-told/);
+
+  meta = `<meta name="replicarium-embedders" content="${listed.origin}" />`;
+  await embedIn(listed);
+  const states = await window.evaluate(() => heard.filter(({ event }) => event === "progress").map(({ state }) => state));
+  assert.deepEqual([states[0], states.at(-1)].map((state) => /Name 1.*lost-told/s.test(state)), [true, true]);
+  await window.context().close();
+});
+
 test("the owner of a site says who may embed it and be told", async () => {
   const files = folder(dist);
   const meta = '<meta name="replicarium-embedders" content="https://school.example" />';

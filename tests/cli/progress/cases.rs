@@ -22,6 +22,28 @@ fn a_platforms_score_follows_the_total_when_an_exercise_is_added() {
 }
 
 #[test]
+fn an_excerpt_has_one_students_chosen_exercises_and_names_nobody_outside_an_assignment() {
+    let named = "submission = 1\nexercise = 'lose-memo'\nrevision = 3\nengine = '1'\nseed = 1\nname = 'Visitor'\n";
+    let stored = format!("progress = 2\n[[record]]\nexercise = 'lose-memo'\n[[record.try]]\ntext = {named:?}");
+    let mut tab = Tab { progress: read(&stored), ..Tab::default() };
+    for (time, id) in [(1, "s-1"), (2, "s-2")] {
+        tab.switch_to(student(id), time);
+        tab.progress.set_name(&tab.learner, &format!("Name of {id}"), time);
+        tab.submit(&exercise("lose-memo", 3), true, time);
+        tab.submit(&exercise("which-gone", 3), true, time);
+    }
+    let chosen = ["lose-memo".to_owned()].into();
+    let excerpt = read(&tab.progress.excerpt(&tab.learner, &chosen).text());
+    assert!(excerpt.standing(&tab.learner, "lose-memo").has_passed());
+    assert_eq!(excerpt.name(&tab.learner), Some("Name of s-2"));
+    let text = excerpt.text();
+    assert!(["s-1", "which-gone", "Visitor"].iter().all(|word| !text.contains(word)), "{text}");
+
+    let text = tab.progress.excerpt(&Learner::new(None, Some("s-2".to_owned())), &chosen).text();
+    assert!(text.contains("submission = 1") && !text.contains("s-2") && !text.contains("Visitor"), "{text}");
+}
+
+#[test]
 fn a_second_id_gets_its_own_answers_and_the_teacher_hears_of_the_first() {
     let mut tab = Tab::of(student("a"), 1);
     tab.progress.set_name(&tab.learner, "Student A", 1);

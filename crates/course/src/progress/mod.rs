@@ -7,6 +7,7 @@
 mod counting;
 pub(crate) mod course_submission;
 mod draft;
+mod excerpt;
 mod first_answers;
 mod format;
 mod graded_try;
@@ -24,6 +25,7 @@ mod version_1;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::draft::Draft;
+pub use self::excerpt::anonymous_submission;
 pub use self::graded_try::GradedTry;
 pub use self::learner::Learner;
 pub use self::mark::{Assigned, Mark};

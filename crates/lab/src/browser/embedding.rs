@@ -15,6 +15,11 @@ pub(crate) fn emit(event: &str, text: &str) {
     }
 }
 
+/// Whether this page is in a frame whose parent may not read the browser's progress. `page.js` marks one that may.
+pub(crate) fn has_untrusted_parent() -> bool {
+    dom::exists("html[data-embedded]:not([data-trusted-parent])")
+}
+
 /// The text that an embedding page put into this frame's name, if it has this prefix. The name survives a reload.
 pub(crate) fn held(beginning: &str) -> Option<String> {
     dom::window()?.name().ok().filter(|name| name.starts_with(beginning))

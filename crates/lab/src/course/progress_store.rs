@@ -1,6 +1,8 @@
 //! Where the progress of one course is stored. Other tabs store it there too, so a save first merges what is stored.
 //! Text that this page can't read is backed up before it is replaced.
 
+use std::collections::BTreeSet;
+
 use replicarium_course::progress::{Learner, Progress, StoredProgress};
 
 use replicarium_player::view::run_store::request_persistence;
@@ -18,6 +20,10 @@ const DRAFTS_PREFIX: &str = "# drafts: ";
 pub(crate) struct ProgressStore {
     /// The key in local storage. A draft has none, and is not stored.
     key: Option<String>,
+    /// Whether the embedding page holds the progress. It is decided once, because that page can rename its frame.
+    is_held: bool,
+    /// The exercises at which the student has worked since the store was opened.
+    worked_at: BTreeSet<String>,
     /// The last text that was merged or written, which holds nothing new.
     known: Option<String>,
     /// The texts that could not be read in full, oldest first.
@@ -31,7 +37,7 @@ pub(crate) struct ProgressStore {
 impl ProgressStore {
     /// Opens the store, and returns as much of its progress as can be read.
     pub(crate) fn open(key: Option<String>) -> (Self, Progress) {
-        let mut store = Self { key, ..Self::default() };
+        let mut store = Self { key, is_held: is_held(), ..Self::default() };
         let mut progress = Progress::default();
         // A tab of an earlier release can't read this one's progress, and backs it up before it replaces it.
         for text in store.backups() {
@@ -70,6 +76,16 @@ impl ProgressStore {
         }
     }
 
+    /// Notes that the student has done more than open this exercise.
+    pub(crate) fn note_work(&mut self, id: &str) {
+        self.worked_at.insert(id.to_owned());
+    }
+
+    /// The only exercises that the embedding page may hear of, or `None` if it may read all of this progress.
+    pub(crate) fn disclosed_exercises(&self) -> Option<&BTreeSet<String>> {
+        (!self.is_held && embedding::has_untrusted_parent()).then_some(&self.worked_at)
+    }
+
     /// The texts that could not be read in full, oldest first.
     pub(crate) fn unreadable(&self) -> &[String] {
         &self.unreadable
@@ -105,13 +121,13 @@ impl ProgressStore {
 
     fn text(&self) -> Option<String> {
         let key = self.key.as_ref()?;
-        embedding::held(HELD_PREFIX).or_else(|| storage()?.get_item(key).ok()?)
+        if self.is_held { embedding::held(HELD_PREFIX) } else { storage()?.get_item(key).ok()? }
     }
 
     fn write(&mut self, progress: &Progress, learner: &Learner) {
         let Some(key) = &self.key else { return };
         let text = Self::with_drafts_id(progress.text_with_summary(learner));
-        if is_held() {
+        if self.is_held {
             embedding::hold(&text);
         } else if dom::window().is_some() {
             self.has_failed = storage().is_none_or(|storage| storage.set_item(key, &text).is_err());
@@ -122,7 +138,8 @@ impl ProgressStore {
                 self.delete_merged_backups(progress);
             }
         }
-        embedding::emit("replicarium-progress", &text);
+        let excerpt = self.disclosed_exercises().map(|ids| progress.excerpt(learner, ids).text_with_summary(learner));
+        embedding::emit("replicarium-progress", excerpt.as_ref().unwrap_or(&text));
         self.known = Some(text);
     }
 
@@ -167,7 +184,7 @@ impl ProgressStore {
 
     /// Progress that an embedding page holds has no backups: the next user of this browser must not find it.
     fn backup_key(&self, number: usize) -> Option<String> {
-        if is_held() {
+        if self.is_held {
             return None;
         }
         let key = self.key.as_ref()?;

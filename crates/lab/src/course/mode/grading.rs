@@ -1,5 +1,6 @@
 //! Grades an attempt in slices.
 
+use replicarium_course::progress::anonymous_submission;
 use replicarium_course::{Deciding, Grade, Grading, Secret, Submission, grade};
 use replicarium_report::GradeReport;
 use replicarium_session::Session;
@@ -45,14 +46,6 @@ pub(super) struct SubmissionResult {
     pub(super) r#final: bool,
 }
 
-impl SubmissionResult {
-    pub(super) fn emit(&self) {
-        if let Ok(text) = serde_json::to_string(self) {
-            embedding::emit("replicarium-result", &text);
-        }
-    }
-}
-
 #[derive(Serialize)]
 pub(super) struct StreakResult {
     length: u32,
@@ -60,12 +53,29 @@ pub(super) struct StreakResult {
 }
 
 impl CourseState {
+    /// Sends a result to the embedding page, as far as that page may read it.
+    pub(super) fn emit_result(&self, mut result: SubmissionResult) {
+        if let Some(disclosed) = self.progress_store.disclosed_exercises() {
+            if !disclosed.contains(&result.grade.exercise) {
+                return;
+            }
+            if !self.learner().is_assigned() {
+                result.grade.name = None;
+                result.submission = result.submission.as_deref().and_then(anonymous_submission);
+            }
+        }
+        if let Ok(text) = serde_json::to_string(&result) {
+            embedding::emit("replicarium-result", &text);
+        }
+    }
+
     pub(super) fn grade_attempt(&mut self, session: &Session, out: &mut Effects) {
         let Some(grader) = GRADER.get() else { return };
         if self.simple_run.is_none() {
             self.switch_view(false, session, out);
         }
         let Some((opened, submission)) = self.opened.as_ref().zip(self.submission(session)) else { return };
+        self.progress_store.note_work(&opened.exercise.id);
         if opened.exercise.kind.is_of_questions() && opened.submitted.is_none() {
             let exercise = opened.exercise.clone();
             self.change_progress(|progress, learner, now| {
@@ -219,7 +229,7 @@ impl CourseState {
         opened.counterexamples = Shared::new(counterexamples);
         self.save_draft(session);
         if let Some(result) = result {
-            result.emit();
+            self.emit_result(result);
         }
         // A lesson explains its answers one by one instead.
         if !is_lesson && !is_regrade {

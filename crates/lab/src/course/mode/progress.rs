@@ -49,6 +49,9 @@ impl CourseState {
         let Some(draft) = opened.unsaved_draft(session) else { return };
         let id = opened.exercise.id.clone();
         let is_untouched = opened.saved_draft.replace(draft.clone()).is_none();
+        if !is_untouched {
+            self.progress_store.note_work(&id);
+        }
         self.change_progress(|progress, learner, now| progress.save_draft(learner, &id, draft, is_untouched, now));
     }
 

@@ -33,11 +33,13 @@ impl CourseState {
         let Ok(checked) = serde_json::from_str::<Checked>(json) else { return };
         let submission = Submission::of_code(&exercise, &checked.source);
         let grade = checked.grade(&exercise, self.name());
+        self.progress_store.note_work(&exercise.id);
         let submission = self.change_progress(|progress, learner, now| {
             progress.submit_attempt(learner, &exercise, &submission, &grade, now)
         });
         let tries = self.standing(&exercise.id).tries();
-        SubmissionResult { grade: GradeReport::from(&grade), submission, tries, streak: None, r#final: false }.emit();
+        let grade = GradeReport::from(&grade);
+        self.emit_result(SubmissionResult { grade, submission, tries, streak: None, r#final: false });
     }
 
     /// The ID under which the workshop keeps its drafts. The browser's first student has those without an ID.
