@@ -1,7 +1,9 @@
 // Replicarium in a learning platform that speaks SCORM 1.2 or SCORM 2004: it reports score, completion, success and time,
 // and lets the learner go on where she was.
 
+import { Backup } from "./backup.js";
 import { SITE, notice, show } from "./launch.js";
+import { IDLE_LIMIT_MS, Presence } from "./presence.js";
 import { Record, duration } from "./record.js";
 import { Tabs } from "./tabs.js";
 
@@ -13,8 +15,16 @@ const RETRY_FACTOR = 4;
 const LONGEST_RETRY_MS = 120_000;
 /** How long the server may take to show that it is reachable, in milliseconds. */
 const PATIENCE_MS = 20_000;
+/** What a server answers after a logout. A redirect, as to a login page, has the status 0. */
+const LOGGED_OUT = [0, 401, 403];
 /** The most that a platform is offered beyond its standard. Moodle takes 64,000 characters, but a beacon only 64 KiB in all. */
 const EXTENDED_LIMIT = 50_000;
+/** The interval between checks of whether this tab may still save. */
+const CHECK_MS = 1_000;
+/** Begins the ID of an attempt. Another package may have left its own location on the platform. */
+const ATTEMPT_PREFIX = "replicarium-";
+const REOPEN = "Reload your course's page, and open the activity again.";
+const OUTDATED = `This tab has been left alone for a while, so it may lack your newest work. ${REOPEN}`;
 const RESCUE = "press “Save all answers” on the course map, open the activity again, and “Import” that file there";
 const RESTORED = "Your browser restored this page from its history, so it can't save your work. Reload it, or open the activity again from your course.";
 /** What stands in for a value that no commit has confirmed yet. None of these claims any progress. */
@@ -22,12 +32,14 @@ const BLANK = {
   "cmi.suspend_data": "",
   "cmi.core.lesson_status": "incomplete",
   "cmi.core.score.raw": "0",
+  "cmi.core.lesson_location": "",
   "cmi.core.exit": "",
   "cmi.completion_status": "incomplete",
   "cmi.success_status": "unknown",
   "cmi.score.raw": "0",
   "cmi.score.scaled": "0",
   "cmi.progress_measure": "0",
+  "cmi.location": "",
   "cmi.exit": "",
 };
 
@@ -39,12 +51,19 @@ function clock(ms) {
   return `${String(Math.floor(seconds / 3_600)).padStart(4, "0")}:${two((seconds / 60) % 60)}:${two(seconds % 60)}.${hundredths}`;
 }
 
+const checksum = (text) => Array.from(text).reduce((sum, letter) => (Math.imul(sum, 31) + letter.charCodeAt(0)) >>> 0, 0);
+
 const percent = (share) => String(Math.round(share * 10_000) / 100);
 
 /** With Moodle's "Force completed" any score completes the activity, so none is sent before the student has earned one. */
 const hasScore = (record) => record.score > 0 || record.isComplete;
 
-/** What the two versions call the same things, and how much each lets one save. */
+const successStatus = (record) => (record.hasPassed ? "passed" : "unknown");
+
+/**
+ * What the two versions call the same things, and how much each lets one save. The score comes before the statuses,
+ * because Open edX publishes the score that it has when a status arrives.
+ */
 const VERSIONS = [
   {
     name: "2004",
@@ -54,23 +73,24 @@ const VERSIONS = [
     student: "cmi.learner_id",
     studentName: "cmi.learner_name",
     credit: "cmi.credit",
+    location: "cmi.location",
     before: (get) => ({
       score: Number(get("cmi.score.scaled")) || 0,
       isComplete: get("cmi.completion_status") === "completed",
       hasPassed: get("cmi.success_status") === "passed",
     }),
     calls: { begin: "Initialize", end: "Terminate", get: "GetValue", set: "SetValue", commit: "Commit" },
-    values: (record, ms) => ({
-      "cmi.completion_status": record.isComplete ? "completed" : "incomplete",
-      "cmi.success_status": record.hasPassed ? "passed" : "unknown",
+    time: (ms) => ({ "cmi.session_time": duration(ms) }),
+    values: (record) => ({
       "cmi.score.min": "0",
       "cmi.score.max": "100",
       ...(hasScore(record) && {
         "cmi.score.raw": percent(record.score),
         "cmi.score.scaled": String(Math.round(record.score * 10_000) / 10_000),
       }),
+      "cmi.completion_status": record.isComplete ? "completed" : "incomplete",
+      "cmi.success_status": successStatus(record),
       ...(record.hasReport && { "cmi.progress_measure": String(Math.round(record.share * 10_000) / 10_000) }),
-      "cmi.session_time": duration(ms),
       "cmi.exit": "suspend",
     }),
   },
@@ -82,19 +102,20 @@ const VERSIONS = [
     student: "cmi.core.student_id",
     studentName: "cmi.core.student_name",
     credit: "cmi.core.credit",
+    location: "cmi.core.lesson_location",
     before: (get) => ({
       score: Number(get("cmi.core.score.raw")) / 100 || 0,
       isComplete: ["passed", "completed"].includes(get("cmi.core.lesson_status")),
       hasPassed: get("cmi.core.lesson_status") === "passed",
     }),
     calls: { begin: "Initialize", end: "Finish", get: "GetValue", set: "SetValue", commit: "Commit" },
-    values: (record, ms) => ({
-      // One word says both here. A lesson with a wrong answer is completed, and not failed: she can try again.
-      "cmi.core.lesson_status": record.isComplete ? (record.hasPassed ? "passed" : "completed") : "incomplete",
+    time: (ms) => ({ "cmi.core.session_time": clock(ms) }),
+    values: (record) => ({
       "cmi.core.score.min": "0",
       "cmi.core.score.max": "100",
       ...(hasScore(record) && { "cmi.core.score.raw": percent(record.score) }),
-      "cmi.core.session_time": clock(ms),
+      // One word says both here. A lesson with a wrong answer is completed, and not failed: she can try again.
+      "cmi.core.lesson_status": record.isComplete ? (record.hasPassed ? "passed" : "completed") : "incomplete",
       "cmi.core.exit": "suspend",
     }),
   },
@@ -122,10 +143,10 @@ function find(name) {
   return upwards(window) ?? upwards(window.opener) ?? upwards(window.top?.opener);
 }
 
-/** Whether the server of this package answers at all, with any status. */
-function isReachable() {
+/** The status with which the server of this package answers, or `null` if it doesn't. Open edX needs no login for a GET. */
+function probeStatus() {
   const options = { method: "HEAD", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(PATIENCE_MS) };
-  return fetch(location.href, options).then(() => true, () => false);
+  return fetch(location.href, options).then(({ status }) => status, () => null);
 }
 
 /** The platform that has opened this page. */
@@ -143,6 +164,12 @@ class Platform {
   #refusedLength = Infinity;
   /** The texts that the platform may return without having anything new. It may have truncated them. */
   #knownTexts = [];
+  /** The status of a probe at the launch, when the student was logged in. Some hosts refuse every probe. */
+  #usualStatus = probeStatus();
+  /** The ID of the attempt. The platform stores it as the location, so a reset or a new attempt erases it. */
+  attempt;
+  /** Whether the next launch of this attempt will get the same ID. */
+  isAttemptKnown = false;
 
   constructor(window, version) {
     this.#window = window;
@@ -194,6 +221,25 @@ class Platform {
     return this.#window.performance.getEntriesByType("navigation")[0]?.type === "back_forward";
   }
 
+  /** Its component for SCORM sends each value in the background, ignores failures, and has no commit. */
+  get #isOpenEdx() {
+    return /^SCORM_(12|2004)_API$/.test(this.#api.constructor?.name);
+  }
+
+  /** Whether the end of a session leaves the saved values alone, as in Moodle. Others send this tab's whole copy again. */
+  get endsWithoutOverwriting() {
+    return this.#isOpenEdx || Boolean(this.#window.M?.scorm_api);
+  }
+
+  /** Open edX reads the values with the course's page, which may open its popup hours later. */
+  get hasOutdatedValues() {
+    if (!this.#isOpenEdx) {
+      return false;
+    }
+    const coursePage = this.#api instanceof this.#window.Object ? this.#window : this.#window.opener ?? this.#window;
+    return Date.now() - coursePage.performance.timeOrigin > IDLE_LIMIT_MS;
+  }
+
   /**
    * The text to save. If the standard's limit shortens the record, a fuller one follows after a space. A platform that
    * silently truncates the text then still has the first.
@@ -236,7 +282,13 @@ class Platform {
 
   /** Takes the record and the saved text as what the server has when the session starts. */
   startFrom(record, text) {
-    const values = { ...this.#version.values(record, 0), "cmi.suspend_data": text };
+    const stored = String(this.call("get", this.#version.location) ?? "");
+    const hasAttempt = stored.startsWith(ATTEMPT_PREFIX);
+    // An earlier release saved its text without an ID. All tabs that start from that text must choose the same one.
+    const newId = text ? checksum(location.pathname + text) : crypto.getRandomValues(new Uint32Array(2)).join("-");
+    this.attempt = hasAttempt ? stored : ATTEMPT_PREFIX + newId;
+    this.isAttemptKnown = hasAttempt || Boolean(text);
+    const values = { ...this.#version.values(record), "cmi.suspend_data": text, [this.#version.location]: stored };
     // The exit mode belongs to one session, so the server doesn't have it yet.
     this.#confirmed = Object.fromEntries(Object.entries(values).filter(([name]) => !name.endsWith(".exit")));
   }
@@ -248,7 +300,14 @@ class Platform {
   async report(record, ms, text) {
     const [standard, extension] = text?.split(" ") ?? [];
     this.#knownTexts = [text ?? "", ...this.#knownTexts.filter((known) => known !== text).slice(0, 1)];
-    const values = { ...(standard && { "cmi.suspend_data": standard }), ...this.#version.values(record, ms) };
+    const values = {
+      [this.#version.location]: this.attempt,
+      ...(standard && { "cmi.suspend_data": standard }),
+      ...this.#version.values(record),
+      ...this.#version.time(ms),
+      // Open edX publishes a partial score only when it gets this value, which it takes in SCORM 1.2 too.
+      ...(this.#isOpenEdx && { "cmi.success_status": successStatus(record) }),
+    };
     const wasInDoubt = this.#isInDoubt;
     const isRepeat = this.#mustRepeat;
     this.#mustRepeat = false;
@@ -256,9 +315,10 @@ class Platform {
     this.#isInDoubt = wasInDoubt;
     // If its request fails, and in a hidden tab, Moodle sends a beacon and reports success whether or not it arrives.
     const wasHidden = document.hidden;
-    if (!(await isReachable())) {
+    const failure = await this.#connectionFailure();
+    if (failure) {
       this.#isInDoubt = true;
-      throw new Error("no connection");
+      throw new Error(failure);
     }
     if (wasInDoubt && wasHidden) {
       throw new Error("this tab is in the background");
@@ -270,9 +330,35 @@ class Platform {
     }
     Object.assign(this.#confirmed, accepted);
     this.#isInDoubt = false;
+    this.isAttemptKnown = true;
     if (refusal) {
       throw refusal;
     }
+  }
+
+  /** Ends the session after so many milliseconds. */
+  end(ms) {
+    this.#set(this.#version.time(ms));
+    try {
+      this.call("end", "");
+    } catch {
+      // Browsers may block the platform's request while the page closes.
+    }
+  }
+
+  /** Why the server would not take a request now, if it wouldn't. */
+  async #connectionFailure() {
+    const status = await probeStatus();
+    if (status === null) {
+      return "no connection";
+    }
+    if (status === (await this.#usualStatus)) {
+      return null;
+    }
+    if (LOGGED_OUT.includes(status)) {
+      return "you seem to be logged out";
+    }
+    return status >= 500 ? `status ${status}` : null;
   }
 
   /**
@@ -280,7 +366,7 @@ class Platform {
    * @param {string} [extended] replaces the saved text among the values, if the platform accepts it
    */
   #commit(values, extended) {
-    if (this.#isInDoubt) {
+    if (this.#isInDoubt && !this.#isOpenEdx) {
       this.#rollBack(values);
     }
     this.#isInDoubt = true;
@@ -339,170 +425,260 @@ class Platform {
   }
 }
 
-async function launch() {
-  const platform = Platform.find();
-  if (platform?.isFromHistory) {
-    notice(RESTORED, "restored");
-    return;
-  }
-  platform?.call("begin", "");
-  const began = Date.now();
-  const record = await Record.of(SITE);
-  if (!platform) {
-    notice("This page was not opened from a learning platform, so your results are not recorded.", "platform");
-    show(record, { onChange() {} });
-    return;
-  }
-  const resume = async (saved) => {
-    const [standard, extension] = saved.split(" ");
-    return (extension && (await record.resume(extension))) || record.resume(standard);
-  };
-  const saved = platform.newText();
-  if (!(await resume(saved))) {
-    notice("Your saved progress can't be read, so you are starting over. You keep your score until you improve on it.", "resume");
-  }
-  record.startFrom(platform.before);
-  platform.startFrom(record, saved);
-  if (!platform.givesCredit) {
-    notice("Your learning platform opened this activity without credit, so what you do now may not change your grade.", "credit");
+/** Merges a text that a platform has saved, and returns whether it could be read. */
+async function resume(record, saved) {
+  const [standard, extension] = saved.split(" ");
+  return (extension && (await record.resume(extension))) || record.resume(standard);
+}
+
+/**
+ * One tab's visit. SCORM keeps what was written last, and never shows a tab what another computer has written since the
+ * launch. So a session writes only new work, and ends as soon as the student may have worked elsewhere.
+ */
+class Session {
+  #platform;
+  #record;
+  #student;
+  #backup;
+  #tabs;
+  #page;
+  #presence = new Presence();
+  #began = Date.now();
+  #isOver = false;
+  /** The text to save, with the number of the page's reports that it includes. */
+  #latest = { text: null, reports: 0 };
+  #reports = 0;
+  #sentReports = 0;
+  #saving = Promise.resolve();
+  #committing = Promise.resolve();
+  #isCommitQueued = false;
+  #retry;
+  #wait = FIRST_RETRY_MS;
+
+  constructor(platform) {
+    this.#platform = platform;
   }
 
-  let isOver = false;
-  let text = null;
-  let retry;
-  let wait = FIRST_RETRY_MS;
-  /** Tells the platform; what it refuses is told to the learner, who can save her submission herself. */
-  const attempt = async (act) => {
-    try {
-      await act();
-      notice("", "platform");
-    } catch (error) {
-      const advice = `This page keeps trying. If this message stays or you were logged out, ${RESCUE}.`;
-      notice(isOver ? "" : `The learning platform has not saved your latest work (${error.message}). ${advice}`, "platform");
+  async start() {
+    const platform = this.#platform;
+    platform.call("begin", "");
+    this.#student = platform.student;
+    this.#record = await Record.of(SITE);
+    const saved = platform.newText();
+    const isReadable = await resume(this.#record, saved);
+    this.#record.startFrom(platform.before);
+    platform.startFrom(this.#record, saved);
+    const { givesCredit } = platform;
+    // Work without credit must not count at a later launch.
+    this.#backup = new Backup(givesCredit ? this.#student : "");
+    const isRestored = await this.#backup.restore(this.#record, [platform.attempt, this.#unknownAttempt]);
+    if (!isReadable && !isRestored) {
+      notice("Your saved progress can't be read, so you are starting over. You keep your score until you improve on it.", "resume");
     }
-  };
-  const commit = () => attempt(async () => {
-    do {
-      await platform.report(record, Date.now() - began, text);
-    } while (platform.mustRepeat && !isOver);
-  });
-  let reporting = Promise.resolve();
-  let isQueued = false;
-  /** Commits once the outcome of the previous commit is known, and plans a retry if this one may be lost. */
-  const report = () => {
-    if (isQueued) {
+    if (!givesCredit) {
+      notice("Your learning platform opened this activity without credit, so what you do now may not change your grade.", "credit");
+    }
+    this.#tabs = new Tabs([this.#student, ...this.#record.named], {
+      // Without an ID, the other tab may be another student's, and learns only that this one is open.
+      attempt: this.#student ? platform.attempt : undefined,
+      onOtherAttempt: () => this.#close("This activity has started again in another tab. Close this tab, and continue there."),
+      onJoin: (isRevised) => this.#welcome(isRevised),
+      onText: (text, tab) => this.#merge(text, tab),
+    });
+    this.#page = show(this.#record, { student: this.#student, name: platform.studentName, onChange: () => this.#takeChange() });
+    this.#queueCommit();
+    setInterval(() => this.#confirmCurrent(), CHECK_MS);
+    addEventListener("online", () => this.#retryCommit());
+    document.addEventListener("visibilitychange", () => this.#retryCommit());
+    addEventListener("pagehide", () => this.#leave());
+    addEventListener("pageshow", ({ persisted }) => persisted && this.#close(RESTORED));
+  }
+
+  /** Stands in for the attempt until the platform has its ID. Such work joins whichever attempt is launched next. */
+  get #unknownAttempt() {
+    return JSON.stringify([location.pathname, ...this.#record.named]);
+  }
+
+  get #hasUnsavedWork() {
+    return this.#sentReports < this.#reports || this.#platform.isInDoubt;
+  }
+
+  /** Whether this tab has all the student's work, as far as it can tell. */
+  get #isCurrent() {
+    return !this.#isOver && this.#presence.check() && !this.#tabs.isBehind;
+  }
+
+  /** Returns whether this tab may still save, and closes it otherwise. */
+  async #confirmCurrent() {
+    if (!this.#isOver && this.#presence.check()) {
+      await this.#tabs.catchUp();
+    }
+    if (!this.#isOver && !this.#isCurrent) {
+      this.#close(OUTDATED);
+    }
+    return !this.#isOver;
+  }
+
+  #stop() {
+    this.#isOver = true;
+    this.#tabs.close();
+    notice("", "platform");
+  }
+
+  /** Takes no more work, unless the page has the only copy of some. */
+  #close(reason) {
+    this.#stop();
+    if (this.#hasUnsavedWork && !this.#backup.isWorking) {
+      notice(`This tab can't save your work any more. To keep it, ${RESCUE}.`, "closed");
+    } else {
+      this.#page.remove();
+      notice(reason, "closed");
+    }
+  }
+
+  #leave() {
+    // The first report is of earlier visits.
+    const hasWorked = this.#reports > 1;
+    // Ending a session may write too. It is worth that only for a completion, which some platforms record no earlier.
+    const shouldEnd = this.#hasUnsavedWork || (hasWorked && (this.#record.isComplete || this.#platform.endsWithoutOverwriting));
+    const mayWrite = this.#isCurrent;
+    this.#stop();
+    if (!mayWrite || !shouldEnd) {
       return;
     }
-    isQueued = true;
-    reporting = reporting.then(async () => {
-      isQueued = false;
-      clearTimeout(retry);
-      if (isOver) {
-        return;
-      }
-      await commit();
-      if (platform.isInDoubt) {
-        retry = setTimeout(() => {
-          wait = Math.min(RETRY_FACTOR * wait, LONGEST_RETRY_MS);
-          reportAgain();
-        }, wait);
-      } else {
-        wait = FIRST_RETRY_MS;
-      }
-    });
-  };
-  const reportAgain = () => {
-    if (platform.isInDoubt && !document.hidden) {
-      report();
+    if (this.#hasUnsavedWork) {
+      // Nobody is left to read an error, and the next launch restores the backup.
+      this.#report().catch(() => {});
     }
-  };
-  let saving = Promise.resolve();
-  const save = () => {
-    saving = saving.then(async () => {
-      if (isOver) {
+    this.#platform.end(Date.now() - this.#began);
+  }
+
+  #takeChange() {
+    this.#reports += 1;
+    this.#presence.renew();
+    this.#save();
+    if (this.#student) {
+      this.#share();
+    } else if (this.#isCurrent) {
+      this.#tabs.markChange();
+    }
+  }
+
+  async #share() {
+    if (!(await this.#confirmCurrent())) {
+      return;
+    }
+    const text = this.#student ? await this.#record.text(Infinity) : "";
+    if (!this.#isOver) {
+      this.#tabs.share(text);
+    }
+  }
+
+  async #welcome(isRevised) {
+    await this.#share();
+    if (isRevised && this.#student) {
+      // This tab's score counts other exercises, and would replace the new tab's.
+      this.#close("This activity has been revised, and your work has moved to its newer tab. Close this tab.");
+    }
+  }
+
+  async #merge(text, tab) {
+    if (!this.#student) {
+      this.#close("This activity is already open in another tab. Close this tab, and continue there.");
+      return;
+    }
+    this.#presence.renew();
+    await this.#record.resume(text, tab);
+    this.#save();
+  }
+
+  #backUp() {
+    const platform = this.#platform;
+    this.#backup.save(this.#record, platform.isAttemptKnown ? platform.attempt : this.#unknownAttempt);
+  }
+
+  #save() {
+    this.#backUp();
+    this.#saving = this.#saving.then(async () => {
+      if (this.#isOver) {
         return;
       }
       // Another tab may have saved since, if the platform shares its values between them.
-      await resume(platform.newText());
-      const latest = await platform.textOf(record);
-      if (isOver) {
-        return;
-      }
-      notice(latest === null ? "The learning platform has no room for your progress. It records only your score." : "", "room");
-      text = latest ?? text;
-      report();
+      await resume(this.#record, this.#platform.newText());
+      const reports = this.#reports;
+      const text = await this.#platform.textOf(this.#record);
+      const rest = this.#backup.isWorking ? "Continue in this browser, which keeps the rest." : "";
+      notice(text === null ? `The learning platform has room only for your score. ${rest}` : "", "room");
+      this.#latest = { text: text ?? this.#latest.text, reports };
+      this.#queueCommit();
     });
-    return saving;
-  };
-  const { student } = platform;
-  const share = async () => {
-    // Without an ID, the other tab may be another student's, and learns only that this one is open.
-    const shared = student ? await record.text(Infinity) : "";
-    if (!isOver) {
-      tabs.share(shared);
+  }
+
+  #report() {
+    this.#sentReports = this.#latest.reports;
+    return this.#platform.report(this.#record, Date.now() - this.#began, this.#latest.text);
+  }
+
+  /** Commits once the outcome of the previous commit is known, and plans a retry if this one may be lost. */
+  #queueCommit() {
+    if (this.#isCommitQueued) {
+      return;
     }
-  };
-  const tabs = new Tabs([student, ...record.named], {
-    async onJoin(isRevised) {
-      if (isRevised && student) {
-        // This tab's score counts other exercises, and would replace the new tab's.
-        await share();
-        stop();
-        page.remove();
-        notice("This activity has been revised, and your work has moved to its newer tab. Close this tab.", "tabs");
-        return;
+    this.#isCommitQueued = true;
+    this.#committing = this.#committing.then(async () => {
+      this.#isCommitQueued = false;
+      clearTimeout(this.#retry);
+      const wasAttemptKnown = this.#platform.isAttemptKnown;
+      await this.#commit();
+      if (this.#platform.isAttemptKnown !== wasAttemptKnown) {
+        this.#backUp();
       }
-      // The new tab has committed the values that it started from.
-      share();
-      report();
-    },
-    async onText(shared, tab) {
-      if (student) {
-        await record.resume(shared, tab);
-        await save();
+      if (this.#platform.isInDoubt) {
+        this.#retry = setTimeout(() => {
+          this.#wait = Math.min(RETRY_FACTOR * this.#wait, LONGEST_RETRY_MS);
+          this.#retryCommit();
+        }, this.#wait);
       } else {
-        stop();
-        page.remove();
-        notice("This activity is already open in another tab. Close this tab, and continue there.", "tabs");
+        this.#wait = FIRST_RETRY_MS;
       }
-    },
-  });
-  const stop = () => {
-    isOver = true;
-    tabs.close();
-  };
-  report();
-  const page = show(record, {
-    student,
-    name: platform.studentName,
-    onChange() {
-      save();
-      if (student) {
-        share();
-      }
-    },
-  });
-  addEventListener("online", reportAgain);
-  document.addEventListener("visibilitychange", reportAgain);
-  let hadUnsavedWork = false;
-  addEventListener("pagehide", () => {
-    // Ending the session commits too, so a tab with an older score must leave without it.
-    const mayCommit = !isOver && !tabs.isBehind;
-    hadUnsavedWork ||= platform.isInDoubt;
-    stop();
-    if (mayCommit) {
-      commit();
-      attempt(() => platform.call("end", ""));
+    });
+  }
+
+  #retryCommit() {
+    if (this.#platform.isInDoubt && !document.hidden && !this.#isOver) {
+      this.#queueCommit();
     }
-  });
-  addEventListener("pageshow", ({ persisted }) => {
-    if (persisted && hadUnsavedWork) {
-      notice(`Your browser restored this page from its history, so it can't save your work. To keep it, ${RESCUE}.`, "restored");
-    } else if (persisted) {
-      page.remove();
-      notice(RESTORED, "restored");
+  }
+
+  async #commit() {
+    try {
+      do {
+        if (!(await this.#confirmCurrent())) {
+          return;
+        }
+        await this.#report();
+      } while (this.#platform.mustRepeat);
+      notice("", "platform");
+    } catch (error) {
+      const cure = this.#backup.isWorking ? "open the activity again in this browser, which keeps your work" : RESCUE;
+      const advice = `This page keeps trying. If this message stays or you were logged out, ${cure}.`;
+      notice(this.#isOver ? "" : `The learning platform has not saved your latest work (${error.message}). ${advice}`, "platform");
     }
-  });
+  }
+}
+
+async function launch() {
+  const platform = Platform.find();
+  if (!platform) {
+    notice("This page was not opened from a learning platform, so your results are not recorded.", "platform");
+    show(await Record.of(SITE), { onChange() {} });
+  } else if (platform.isFromHistory) {
+    notice(RESTORED);
+  } else if (platform.hasOutdatedValues) {
+    notice(`Your course's page has been open for a while, so it may lack your newest work. ${REOPEN}`);
+  } else {
+    await new Session(platform).start();
+  }
 }
 
 launch().catch((error) => notice(`This assignment can't start. ${error.message}`));

@@ -9,8 +9,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
+import { Presence } from "../../static/embed/presence.js";
 import { require, serve, takeLesson, until, visit, within } from "./browser.mjs";
-import { CHALLENGE, handIn, readRecord, savedRecord, solvedAttempt } from "./records.mjs";
+import { CHALLENGE, handIn, isBackedUp, readRecord, savedRecord, solvedAttempt } from "./records.mjs";
 
 const { unzipSync } = require("fflate");
 
@@ -70,7 +71,7 @@ async function forma(kind, students = { a: {} }) {
     "/commit": async (request, response) => {
       const values = JSON.parse(Buffer.concat(await request.toArray()));
       const [[student, login]] = new URL(request.url, "http://localhost").searchParams;
-      const isLoggedIn = Number(login) === server.login;
+      const isLoggedIn = Number(login) === server.login && !server.isDown;
       if (isLoggedIn) {
         students[student] = values;
         server.commits.push(Number(values[SCORE] ?? 0));
@@ -92,6 +93,12 @@ const exerciseCount = (files) => Buffer.from(files["exercises/course.toml"]).toS
 const share = (server, solved) => Math.round((10_000 * solved) / exerciseCount(server.files)) / 100;
 const beforeHandIn = () => ({ "cmi.suspend_data": savedRecord({ progress: solvedAttempt() }) });
 const leave = (tab) => tab.goto(new URL("/course", tab.url()).href);
+const launcherOf = (tab) => tab.mainFrame().childFrames()[0];
+const hidePage = (tab) => launcherOf(tab).evaluate(() => dispatchEvent(new PageTransitionEvent("pagehide")));
+const solvedCount = async ({ page }) => Number(await page.locator("progress").first().getAttribute("value"));
+
+/** Waits until the tab has saved what it found at its launch. */
+const hasSaved = ({ tab }) => tab.waitForFunction(() => window.values["cmi.suspend_data"]?.startsWith("r2:"));
 
 async function solveChallenge({ page, find }) {
   await find(`challenge-${CHALLENGE}`).click();
@@ -106,9 +113,15 @@ async function saveAllAnswers({ tab, find }) {
 
 test("Forma: the tabs of one student share their progress, and closing any of them lowers no score", async () => {
   const { server, open, score } = await forma("course", { a: beforeHandIn(), b: {} });
-  const first = await open("a");
+  // Chromium's cache in memory fails when several tabs download the unoptimized lab at once.
+  const openMap = async (student, context) => {
+    const opened = await open(student, { context });
+    await opened.find("course").waitFor();
+    return opened;
+  };
+  const first = await openMap("a");
   const { context } = first;
-  const [second, inLab, otherStudent] = [await open("a", { context }), await open("a", { context }), await open("b", { context })];
+  const [second, inLab, otherStudent] = [await openMap("a", context), await openMap("a", context), await openMap("b", context)];
   await inLab.find("course").evaluate(() => { location.hash = ""; });
   await inLab.find("course").waitFor({ state: "detached" });
   await solveChallenge(first);
@@ -124,12 +137,12 @@ test("Forma: the tabs of one student share their progress, and closing any of th
   await again.find(`lesson-${LESSON}`).getByText("finished").waitFor();
   await again.find(`challenge-${CHALLENGE}`).getByText("solved").waitFor();
   assert.equal(score("a"), share(server, 2));
-  assert.equal(await otherStudent.page.locator("progress").first().getAttribute("value"), "0");
+  assert.equal(await solvedCount(otherStudent), 0);
   assert.deepEqual([first, second, inLab].flatMap(({ tab }) => tab.complaints), []);
   await context.close();
 });
 
-test("Forma: a tab that has slept through newer work leaves without a commit", async () => {
+test("Forma: a tab that has slept through newer work saves nothing, and asks to be opened again", async () => {
   const { server, open, score } = await forma("course", { a: beforeHandIn() });
   const asleep = await open("a");
   await asleep.find("course").waitFor();
@@ -139,10 +152,103 @@ test("Forma: a tab that has slept through newer work leaves without a commit", a
   const awake = await open("a", { context: asleep.context });
   await solveChallenge(awake);
   await until(() => score("a") === share(server, 1), "the gradebook has the challenge");
-  const launcher = asleep.tab.mainFrame().childFrames()[0];
-  await launcher.evaluate(() => dispatchEvent(new PageTransitionEvent("pagehide")));
+  // It may have closed the exercises already.
+  await launcherOf(asleep.tab).evaluate((lesson) => frames[0]?.location.assign(`${frames[0].location.href}/${lesson}`), LESSON);
+  await asleep.notice.getByText("open the activity again").waitFor();
+  await hidePage(asleep.tab);
   assert.equal(Math.min(...server.commits.slice(server.commits.indexOf(share(server, 1)))), share(server, 1));
   await asleep.context.close();
+});
+
+test("Forma: a forgotten tab on another computer lowers no score, whether it is closed or used after a sleep", async () => {
+  const { server, open, score } = await forma("course", { a: beforeHandIn() });
+  const closed = await open("a");
+  await hasSaved(closed);
+  const asleep = await open("a");
+  await hasSaved(asleep);
+  const awake = await open("a");
+  await solveChallenge(awake);
+  await until(() => score("a") === share(server, 1), "the gradebook has the challenge");
+  await hidePage(closed.tab);
+  assert.equal(score("a"), share(server, 1));
+
+  await launcherOf(asleep.tab).evaluate((lesson) => {
+    const { now } = Date;
+    Date.now = () => now() + 5 * 60_000;
+    frames[0].location.hash = `#/course/${lesson}`;
+  }, LESSON);
+  await asleep.notice.getByText("open the activity again").waitFor();
+  assert.equal(await asleep.tab.frameLocator("iframe").locator("iframe").count(), 0);
+  await hidePage(asleep.tab);
+  assert.equal(score("a"), share(server, 1));
+  await Promise.all([closed, asleep, awake].map(({ context }) => context.close()));
+});
+
+test("a student is away after a quarter of an hour without work, also if the tab stays awake", (t) => {
+  t.mock.timers.enable({ apis: ["Date"] });
+  const presence = new Presence();
+  const staysFor = (minutes) => Array.from({ length: minutes }).every(() => {
+    t.mock.timers.tick(60_000);
+    return presence.check();
+  });
+  assert.ok(staysFor(14));
+  presence.renew();
+  assert.ok(staysFor(15));
+  assert.ok(!staysFor(1));
+  presence.renew();
+  assert.ok(!presence.check());
+});
+
+test("Forma: the browser restores what another computer has overwritten, but not what a teacher has reset", async () => {
+  const { server, open, score } = await forma("course", { a: beforeHandIn() });
+  const other = await open("a");
+  await hasSaved(other);
+  const first = await open("a");
+  const { context } = first;
+  await solveChallenge(first);
+  await until(() => score("a") === share(server, 1), "the gradebook has the challenge");
+  await isBackedUp(first.tab, ({ mark }) => mark.score > 0);
+  await leave(first.tab);
+  await other.find(`lesson-${LESSON}`).click();
+  await takeLesson(other.page);
+  await until(() => /done = true/.test(readRecord(server.students.a["cmi.suspend_data"]).progress.split(`exercise = "${LESSON}"`)[1]), "the lesson is saved");
+  await other.context.close();
+
+  // Moodle does this.
+  await first.tab.evaluate(() => localStorage.clear());
+  const restored = await open("a", { context });
+  await until(() => score("a") === share(server, 2), "the gradebook has the work of both computers");
+  await isBackedUp(restored.tab, ({ mark }) => Math.round(10_000 * mark.score) / 100 === share(server, 2));
+  await leave(restored.tab);
+  server.students.a = { ...server.students.a, "cmi.suspend_data": server.students.a["cmi.suspend_data"].slice(0, 40), [SCORE]: "0" };
+  const truncated = await open("a", { context });
+  await truncated.find(`challenge-${CHALLENGE}`).getByText("solved").waitFor();
+  await until(() => score("a") === share(server, 2), "the gradebook has the score again");
+  assert.equal(await truncated.notice.textContent(), "");
+
+  // The earlier attempt's tab is still open.
+  server.students.a = {};
+  const reset = await open("a", { context });
+  await truncated.notice.getByText("started again in another tab").waitFor();
+  await hasSaved(reset);
+  await reset.tab.reload();
+  assert.deepEqual([await solvedCount(reset), score("a")], [0, 0]);
+  await context.close();
+});
+
+test("Forma: work returns although no commit of its first visit has arrived", async () => {
+  const { server, open, score } = await forma("lesson");
+  server.isDown = true;
+  const { tab, context, page, notice } = await open("a");
+  await takeLesson(page);
+  await notice.getByText("has not saved").waitFor();
+  await isBackedUp(tab, ({ mark }) => mark.hasPassed);
+  await leave(tab);
+  server.login += 1;
+  server.isDown = false;
+  await open("a", { context });
+  await until(() => score("a") === 100, "the gradebook has the lesson");
+  await context.close();
 });
 
 test("Forma: without a student ID, the later tab says so and shows no exercise", async () => {
@@ -161,8 +267,7 @@ test("Forma: a page from the history asks to be opened again, and overwrites not
   const { tab, context, page, find, notice } = await open("a");
   await takeLesson(page);
   await until(() => score("a") === 100, "the gradebook has the lesson");
-  const launcher = tab.mainFrame().childFrames()[0];
-  await launcher.evaluate(() => ["pagehide", "pageshow"].map((type) => dispatchEvent(new PageTransitionEvent(type, { persisted: true }))));
+  await launcherOf(tab).evaluate(() => ["pagehide", "pageshow"].map((type) => dispatchEvent(new PageTransitionEvent(type, { persisted: true }))));
   await notice.getByText("open the activity again").waitFor();
   assert.equal(await tab.frameLocator("iframe").locator("iframe").count(), 0);
 
@@ -219,19 +324,22 @@ test("Forma: the package of one lesson offers no way to the pages that it leaves
   await context.close();
 });
 
-test("Forma: a student's own file rescues work after a logout, and another student's is refused", async () => {
+test("Forma: work after a logout returns in this browser, or elsewhere from a file that no other student can import", async () => {
   const { server, open, score } = await forma("lesson", { a: {}, b: {} });
   const loggedOut = await open("a");
   await loggedOut.find("exercise").waitFor();
   await until(() => server.students.a["cmi.suspend_data"], "the opened lesson is saved");
   server.login += 1;
   await takeLesson(loggedOut.page);
-  await loggedOut.notice.getByText(/it refused the request.*Save all answers.*Import/).waitFor();
+  await loggedOut.notice.getByText(/it refused the request.*open the activity again in this browser/).waitFor();
   const file = await saveAllAnswers(loggedOut);
+  await isBackedUp(loggedOut.tab, ({ mark }) => mark.hasPassed);
   await leave(loggedOut.tab);
+  const beforeLogout = server.students.a;
 
+  const elsewhere = (await open("b")).context;
   const importAs = async (student) => {
-    const opened = await open(student, { context: loggedOut.context });
+    const opened = await open(student, { context: elsewhere });
     await opened.find("course-map").click();
     await opened.find("progress-import").setInputFiles(file);
     return opened.page;
@@ -239,7 +347,12 @@ test("Forma: a student's own file rescues work after a logout, and another stude
   await (await importAs("b")).getByText("saved under another student's login").first().waitFor();
   assert.deepEqual([score("a"), score("b")], [0, 0]);
   await importAs("a");
-  await until(() => score("a") === 100, "the gradebook has the rescued lesson");
+  await until(() => score("a") === 100, "the gradebook has the imported lesson");
+  await elsewhere.close();
+
+  server.students.a = beforeLogout;
+  await open("a", { context: loggedOut.context });
+  await until(() => score("a") === 100, "the gradebook has the restored lesson");
   await loggedOut.context.close();
 });
 
@@ -276,7 +389,7 @@ test("Forma: a package that is unzipped over the old one appears at the next vis
   const { tab, context, find } = await open("a", { context: before.context });
   await find(`lesson-${LESSON}`).getByText("finished").waitFor();
   await find("lesson-one-copy").waitFor();
-  assert.equal(await tab.mainFrame().childFrames()[0].title(), "Revised");
+  assert.equal(await launcherOf(tab).title(), "Revised");
   await until(() => score("a") === share(server, 1), "the score follows the new total");
   await context.close();
 });
@@ -291,7 +404,7 @@ test("Forma: a tab from before a revision hands its work over, and saves no more
   await old.notice.getByText("has been revised").waitFor();
   await revised.find(`lesson-${LESSON}`).getByText("finished").waitFor();
   await until(() => score("a") === share(server, 1), "the score follows the new total");
-  await old.tab.mainFrame().childFrames()[0].evaluate(() => dispatchEvent(new PageTransitionEvent("pagehide")));
+  await hidePage(old.tab);
   assert.equal(score("a"), share(server, 1));
   await old.context.close();
 });

@@ -1,6 +1,7 @@
 // The SCORM packages in a model of Moodle. scorm-again checks the values. The model adds what Moodle does differently:
 // - A folder of the package is a 404.
 // - A commit sends only changed values, and counts them as sent even if the request fails.
+// - The end of a session is such a commit, and only then does the session's time count.
 // - Numbers are compared as numbers.
 // - A commit that can't reach the server reports success, because Moodle falls back to a beacon.
 // - With "Force completed", any score completes a SCORM 1.2 activity.
@@ -30,7 +31,8 @@ const SCORM_2004 = {
 function installApi({ api, prefix, type }) {
   const runtime = new window[type]({ autocommit: false, logLevel: 5 });
   const [values, sent] = [{}, {}];
-  const calls = ["Initialize", "Finish", "Terminate", "GetValue", "GetLastError", "GetErrorString"].map((name) => prefix + name);
+  const calls = ["Initialize", "GetValue", "GetLastError", "GetErrorString"].map((name) => prefix + name);
+  window.M = { scorm_api: {} };
   window[api] = {
     ...Object.fromEntries(calls.map((name) => [name, (...parameters) => runtime[name](...parameters)])),
     [`${prefix}SetValue`](name, value) {
@@ -39,6 +41,10 @@ function installApi({ api, prefix, type }) {
         values[name] = /score|measure/.test(name) ? Number(value) : value;
       }
       return answer;
+    },
+    [prefix ? "LMSFinish" : "Terminate"]() {
+      values.total_time = values["cmi.core.session_time"] ?? values["cmi.session_time"];
+      return this[`${prefix}Commit`]();
     },
     [`${prefix}Commit`]() {
       const changed = Object.entries(values).filter(([name, value]) => sent[name] !== value);
@@ -111,12 +117,14 @@ test("Moodle, SCORM 1.2: opening sends no score, and failed commits arrive befor
   await assertRecovered(moodle, SCORM_12);
 });
 
-test("an exercise that the package doesn't assign says that it doesn't count", async () => {
-  const { player, lesson, notice } = await openInMoodle(SCORM_12);
+test("an exercise that the package doesn't assign says that it doesn't count, and Moodle gets the time of the visit", async () => {
+  const { server, player, lesson, notice } = await openInMoodle(SCORM_12);
   await within(lesson)("exercise").evaluate(() => { location.hash = "#/course/lose-an-ok"; });
   await notice.getByText("doesn't count toward your score").waitFor();
   await within(lesson)("exercise").evaluate(() => history.back());
   await notice.waitFor({ state: "hidden" });
+  await notice.evaluate(() => dispatchEvent(new PageTransitionEvent("pagehide")));
+  assert.match(server.tracks.total_time, /^0000:/);
   await player.context().close();
 });
 

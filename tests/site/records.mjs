@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 
-import { within } from "./browser.mjs";
+import { until, within } from "./browser.mjs";
 
 export const CHALLENGE = "lose-an-ok";
 
@@ -27,6 +27,19 @@ export const readRecord = (text) => JSON.parse(inflateRawSync(Buffer.from(text.s
 export function ifFinished(text) {
   return Boolean(text) && readRecord(text).mark?.hasPassed && text;
 }
+
+/** Runs in a page of the launcher's origin, once the launcher has started: the texts in the browser's backup. */
+export async function backedUpTexts() {
+  const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+  const database = await result(indexedDB.open("replicarium-platform-records"));
+  const copies = await result(database.transaction("copies").objectStore("copies").getAll());
+  database.close();
+  return copies.map(({ text }) => text);
+}
+
+/** Waits until the browser's backup has such a record. */
+export const isBackedUp = (frame, matches) =>
+  until(async () => (await frame.evaluate(backedUpTexts)).map(readRecord).some(matches), "the browser has the work");
 
 /** Hands in the open challenge and waits for its grade. */
 export async function handIn(frame) {

@@ -1,0 +1,133 @@
+// The browser's copy of a student's whole record, which restores what a platform has lost, overwritten or truncated.
+// It is in IndexedDB, because Moodle clears the local storage of its origin.
+
+/** @typedef {import("./record.js").Record} PlatformRecord */
+
+/**
+ * @typedef {object} Copy
+ * @property {number} id
+ * @property {[student: string, scope: string]} owner
+ * @property {string} text
+ */
+
+const DATABASE = "replicarium-platform-records";
+const STORE = "copies";
+const INDEX = "owner";
+/** A database that doesn't answer must not keep the assignment from starting. */
+const TIMEOUT_MS = 10_000;
+
+/**
+ * Runs one transaction, and returns the result of the request that `act` returns.
+ *
+ * @template T
+ * @param {(store: IDBObjectStore) => IDBRequest<T>} act
+ * @returns {Promise<T>}
+ */
+function transact(act) {
+  return new Promise((resolve, reject) => {
+    setTimeout(reject, TIMEOUT_MS);
+    const opening = indexedDB.open(DATABASE, 1);
+    opening.onupgradeneeded = () => {
+      opening.result.createObjectStore(STORE, { keyPath: "id", autoIncrement: true }).createIndex(INDEX, INDEX);
+    };
+    opening.onerror = reject;
+    opening.onsuccess = () => {
+      const transaction = opening.result.transaction(STORE, "readwrite");
+      const request = act(transaction.objectStore(STORE));
+      transaction.oncomplete = () => resolve(request.result);
+      transaction.onabort = reject;
+      opening.result.close();
+    };
+  });
+}
+
+/**
+ * A tab replaces only the copies that it has merged or written, so that even an outdated tab destroys no work. A scope
+ * names the activity and the attempt to which a copy belongs.
+ */
+export class Backup {
+  #student;
+  /** @type {number[]} The IDs of the copies that add nothing to this tab's record. */
+  #merged = [];
+  /** @type {Promise<unknown>} */
+  #queue = Promise.resolve();
+  /** Whether the browser has done what it was asked last. */
+  isWorking = false;
+
+  /** @param {string | undefined} student without an ID, nothing is stored */
+  constructor(student) {
+    this.#student = student;
+  }
+
+  /**
+   * Merges the copies of these scopes into the record.
+   *
+   * @param {PlatformRecord} record
+   * @param {string[]} scopes
+   * @returns {Promise<boolean>} whether there was any
+   */
+  async restore(record, scopes) {
+    let isRestored = false;
+    await this.#enqueue(async (student) => {
+      for (const scope of scopes) {
+        /** @type {Copy[]} */
+        const copies = await transact((store) => store.index(INDEX).getAll([student, scope]));
+        for (const { id, text } of copies.filter(({ id }) => !this.#merged.includes(id))) {
+          if (await record.resume(text, `backup ${id}`)) {
+            this.#merged.push(id);
+            isRestored = true;
+          }
+        }
+      }
+    });
+    return isRestored;
+  }
+
+  /**
+   * @param {PlatformRecord} record
+   * @param {string} scope
+   * @returns {Promise<void>}
+   */
+  save(record, scope) {
+    return this.#enqueue(async (student) => {
+      const text = await record.text(Infinity);
+      const id = await this.#replaceMerged((store) => store.add({ owner: [student, scope], text }));
+      this.#merged.push(Number(id));
+    });
+  }
+
+  /**
+   * Deletes the copies that add nothing to this tab's record.
+   * @returns {Promise<void>}
+   */
+  clear() {
+    return this.#enqueue(() => this.#replaceMerged((store) => store.count()));
+  }
+
+  /**
+   * @template T
+   * @param {(store: IDBObjectStore) => IDBRequest<T>} act runs in the transaction that deletes the merged copies
+   * @returns {Promise<T>}
+   */
+  async #replaceMerged(act) {
+    const result = await transact((store) => {
+      this.#merged.forEach((id) => store.delete(id));
+      return act(store);
+    });
+    this.#merged = [];
+    return result;
+  }
+
+  /**
+   * @param {(student: string) => Promise<unknown>} act
+   * @returns {Promise<void>}
+   */
+  async #enqueue(act) {
+    const student = this.#student;
+    if (student) {
+      const outcome = this.#queue.then(() => act(student)).then(() => true, () => false);
+      this.#queue = outcome;
+      this.isWorking = await outcome;
+    }
+  }
+}
