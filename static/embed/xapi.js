@@ -1,6 +1,7 @@
 // Replicarium with a learning record store: it sends xAPI statements to the endpoint that the launch parameters name
 // (`endpoint`, `auth`, `actor`, `registration`, `activity_id`), and saves there where the learner is.
 
+import { Backup } from "./backup.js";
 import { SITE, notice, show } from "./launch.js";
 import { Outbox } from "./outbox.js";
 import { Record, duration } from "./record.js";
@@ -18,6 +19,7 @@ const FINAL = [400, 403, TOO_LARGE];
 const CONFLICTS = [409, 412];
 /** How often a save merges and tries again at once after a conflict. */
 const MERGES_LIMIT = 3;
+const TIMEOUT_SECONDS = 20;
 const FIRST_RETRY_MS = 1_000;
 const LONGEST_RETRY_MS = 60_000;
 
@@ -62,10 +64,17 @@ async function launch() {
   const headers = { Authorization: auth, "X-Experience-API-Version": VERSION };
   let began = Date.now();
   const record = await Record.of(SITE);
+  const student = actor.account ? `${actor.account.homePage} ${actor.account.name}` : actor.mbox ?? actor.mbox_sha1sum ?? actor.openid;
+  // It holds only what the store lacks, so that it doesn't undo a teacher's deletion of the state.
+  const backup = new Backup(student);
+  const scope = JSON.stringify([endpoint, activity, registration]);
 
   async function ask(path, query, options = {}) {
     const address = `${endpoint}${path}?${new URLSearchParams(query)}`;
-    return fetch(address, { ...options, headers: { ...headers, ...options.headers } });
+    const signal = AbortSignal.timeout(TIMEOUT_SECONDS * 1_000);
+    return fetch(address, { ...options, signal, headers: { ...headers, ...options.headers } }).catch((error) => {
+      throw signal.aborted ? Object.assign(new Error(`no answer within ${TIMEOUT_SECONDS} s`), { isTimeout: true }) : error;
+    });
   }
 
   const place = { activityId: activity, agent: JSON.stringify(actor), stateId: "replicarium", ...(registration && { registration }) };
@@ -101,7 +110,10 @@ async function launch() {
     if (allowsPrecondition) {
       try {
         return await put(precondition);
-      } catch {
+      } catch (error) {
+        if (error.isTimeout) {
+          throw error;
+        }
         // If the connection was lost instead, this fails too, or merges what was saved in the meantime.
         const before = known;
         await load();
@@ -193,7 +205,12 @@ async function launch() {
   }
 
   async function mergeAndStore(merges = 0) {
+    const before = known;
     await load();
+    if (merges > 0 && known === before && "If-Match" in precondition) {
+      // Nobody else has saved, so the store doesn't recognize its ETag. A compressing proxy changes it.
+      precondition = { "If-Match": "*" };
+    }
     try {
       await store();
     } catch (error) {
@@ -209,18 +226,25 @@ async function launch() {
   let saving = Promise.resolve();
   let retry;
   let wait = FIRST_RETRY_MS;
+  let lastBackup;
   function save() {
+    const ownBackup = backup.save(record, scope);
+    lastBackup = ownBackup;
     saving = saving.then(async () => {
       clearTimeout(retry);
       try {
         await mergeAndStore();
+        if (ownBackup === lastBackup && stateLimit === STATE_LIMIT) {
+          backup.clear();
+        }
         wait = FIRST_RETRY_MS;
         notice("", "state");
       } catch (error) {
+        const kept = backup.isWorking && "This browser keeps it, and sends it again at your next visit.";
         if (error.isFinal) {
-          notice(`Your school's record store refused to save your progress (${error.message}). You will lose your place when you leave.`, "state");
+          notice(`Your school's record store refused to save your progress (${error.message}). ${kept || "You will lose your place when you leave."}`, "state");
         } else {
-          notice(`Your progress is not saved yet (${error.message}). Keep this page open while it retries.`, "state");
+          notice(`Your progress is not saved yet (${error.message}). This page keeps trying. ${kept || "Keep it open."}`, "state");
           retry = setTimeout(() => {
             wait = Math.min(2 * wait, LONGEST_RETRY_MS);
             save();
@@ -230,7 +254,12 @@ async function launch() {
     });
   }
 
-  await load().catch((error) => notice(`Your saved progress could not be loaded (${error.message}). You can start anyway without overwriting it.`, "state"));
+  notice("Loading your saved progress…", "state");
+  await load().then(
+    () => notice("", "state"),
+    (error) => notice(`Your saved progress could not be loaded (${error.message}). You can start anyway without overwriting it.`, "state"),
+  );
+  await backup.restore(record, [scope]);
   say("initialized");
   /** The score in the last `completed`, which is sent again when a later try raises it. */
   let completedWith;
@@ -243,7 +272,6 @@ async function launch() {
       say("completed", { result: whole() }, isLast);
     }
   }
-  const student = actor.account ? `${actor.account.homePage} ${actor.account.name}` : actor.mbox ?? actor.mbox_sha1sum ?? actor.openid;
   const share = async () => tabs.share(await record.text(Infinity));
   const tabs = new Tabs([endpoint, student, activity, registration], {
     onJoin: share,

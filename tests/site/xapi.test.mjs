@@ -5,16 +5,16 @@ import { createHash } from "node:crypto";
 import { test } from "node:test";
 
 import { dist, folder, require, serve, takeLesson, until, visit, within } from "./browser.mjs";
-import { CHALLENGE, handIn, ifFinished, readRecord, savedRecord, solvedAttempt } from "./records.mjs";
+import { CHALLENGE, backedUpTexts, handIn, ifFinished, isBackedUp, readRecord, savedRecord, solvedAttempt } from "./records.mjs";
 
 const { default: validate } = require("@learninglocker/xapi-validation");
 
 /**
  * A store that answers with `status` while that is set, and otherwise keeps what it gets. It refuses invalid statements, and
  * every PUT for which `refuse` returns a status. Like ADL's store, it replaces a state only under `If-Match`. Other stores
- * hide their ETag from other origins, or neither demand nor allow that header.
+ * hide their ETag from other origins, or neither demand nor allow that header. Apache's compression changes the ETag.
  */
-async function store({ showsTag = true, hasPreconditions = true } = {}) {
+async function store({ showsTag = true, hasPreconditions = true, isCompressed = false } = {}) {
   const kept = { statements: new Map(), state: null, status: null, auth: new Set(), refuse: () => null, refused: [] };
   const answer = async (request, response) => {
     const allowed = `Authorization, Content-Type, X-Experience-API-Version${hasPreconditions ? ", If-Match, If-None-Match" : ""}`;
@@ -24,6 +24,10 @@ async function store({ showsTag = true, hasPreconditions = true } = {}) {
       return done(204);
     }
     const body = Buffer.concat(await request.toArray()).toString();
+    if (kept.hangs) {
+      kept.onHang();
+      return;
+    }
     if (kept.status) {
       return done(kept.status);
     }
@@ -55,7 +59,7 @@ async function store({ showsTag = true, hasPreconditions = true } = {}) {
         kept.state = body;
         return done(204);
       }
-      Object.assign(headers, tag && { ETag: tag }, showsTag && { "Access-Control-Expose-Headers": "ETag" });
+      Object.assign(headers, tag && { ETag: isCompressed ? tag.replace(/"$/, '-gzip"') : tag }, showsTag && { "Access-Control-Expose-Headers": "ETag" });
       return kept.state === null ? done(404) : done(200, kept.state);
     }
     return done(400);
@@ -106,6 +110,8 @@ test("while the store fails nothing is lost, and the learner is told", async () 
   const window = await visit(address(site, records, { exercises: "waiting-for-some" }), { allowed: /503/ });
   await takeLesson(window.frameLocator("iframe"));
   await window.getByText("2 updates have not reached").waitFor();
+  await window.getByText("This browser keeps it").waitFor();
+  await isBackedUp(window, ({ mark }) => mark.hasPassed);
   // She closes the page and comes back when the store works again, with another pass.
   await window.goto("about:blank");
   kept.status = null;
@@ -113,6 +119,30 @@ test("while the store fails nothing is lost, and the learner is told", async () 
   await until(() => verbs(kept).length === 4, "everything has arrived");
   assert.deepEqual(verbs(kept), ["initialized", "passed", "terminated", "initialized"]);
   assert.deepEqual([...kept.auth], ["Basic YTpj"]);
+  await until(() => ifFinished(kept.state), "the store has the progress of the first visit");
+  await window.context().close();
+});
+
+/** Runs in the page. Its requests run out of time only when the test says so. */
+function controlTimeouts() {
+  const controllers = [];
+  AbortSignal.timeout = () => controllers[controllers.push(new AbortController()) - 1].signal;
+  window.timeOut = () => controllers.splice(0).forEach((controller) => controller.abort());
+}
+
+test("a store that hangs is reported, and blocks neither the exercise nor later saves", async () => {
+  const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });
+  const { kept, site: records } = await store();
+  const window = await visit("about:blank");
+  await window.addInitScript(controlTimeouts);
+  kept.hangs = true;
+  kept.onHang = () => window.evaluate(() => timeOut()).catch(() => {});
+  await window.goto(address(site, records, { exercises: "waiting-for-some" }));
+  await within(window.frameLocator("iframe"))("answer-v2").waitFor();
+  await window.getByText("not saved yet (no answer within 20 s)").waitFor();
+  kept.hangs = false;
+  await until(() => kept.state && verbs(kept).includes("initialized"), "the store has the visit");
+  await until(async () => (await window.evaluate(backedUpTexts)).length === 0, "the browser keeps nothing that the store has");
   await window.context().close();
 });
 
@@ -236,11 +266,16 @@ test("a state that another computer saves between a load and a save is merged", 
   await window.context().close();
 });
 
-for (const [kind, options] of Object.entries({ "hides its ETag": { showsTag: false }, "allows no If-Match": { hasPreconditions: false } })) {
+const UNUSUAL_STORES = {
+  "hides its ETag": { showsTag: false },
+  "allows no If-Match": { hasPreconditions: false },
+  "is behind a compressing proxy": { isCompressed: true },
+};
+for (const [kind, options] of Object.entries(UNUSUAL_STORES)) {
   test(`progress is saved again and again in a store that ${kind}`, async () => {
     const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });
     const { kept, site: records } = await store(options);
-    const window = await visit(address(site, records, { exercises: "waiting-for-some" }), { allowed: /40[49]|CORS|ERR_FAILED/ });
+    const window = await visit(address(site, records, { exercises: "waiting-for-some" }), { allowed: /40[49]|412|CORS|ERR_FAILED/ });
     await until(() => kept.state, "the opened lesson is saved");
     await takeLesson(window.frameLocator("iframe"));
     await until(() => ifFinished(kept.state), "the finished lesson is saved");
