@@ -24,13 +24,13 @@
   /** Whether the platform gave a state that the record has not read yet. */
   let isRestoring = false;
 
-  const scripts = Promise.all([import("./launch.js"), import("./record.js"), import("./tabs.js")]);
+  const scripts = Promise.all([import("./launch.js"), import("./record.js"), import("./tabs.js"), import("./backup.js")]);
 
   /** Shows the assignment from the present state on. */
   async function begin() {
     beginnings += 1;
     const [from, present] = [state, beginnings];
-    const [{ SITE, notice, show }, { Record }, { Tabs }] = await scripts;
+    const [{ SITE, notice, show }, { Record }, { Tabs }, { Backup }] = await scripts;
     const next = await Record.of(SITE, { keepsAnswers: true });
     const isRead = await next.resume(from);
     if (present !== beginnings) {
@@ -41,7 +41,11 @@
     tabs?.close();
     record = next;
     isRestoring = false;
+    // Open edX stores the state only on Submit. A reset gives a new ID, so the backup doesn't undo it.
+    const backup = new Backup(record.anonymousId);
+    const scope = location.pathname;
     const save = () => {
+      backup.save(next, scope);
       saving = saving.then(async () => {
         const text = await next.text(STATE_LIMIT);
         if (present === beginnings && text !== null) {
@@ -57,6 +61,8 @@
     });
     let onReport;
     reported = new Promise((resolve) => { onReport = resolve; });
+    // Until the page has reported, the grade must be that of the platform's state, which has its submissions.
+    reported.then(() => backup.restore(next, [scope]));
     page = show(record, {
       student: record.anonymousId,
       isAnonymous: true,

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, serve, takeLesson, until, visit, within } from "./browser.mjs";
-import { CHALLENGE, handIn, savedRecord, solvedAttempt } from "./records.mjs";
+import { CHALLENGE, handIn, isBackedUp, savedRecord, solvedAttempt } from "./records.mjs";
 
 /** Runs in the platform's window. With `sop` it calls the frame's functions, and otherwise it sends messages. */
 function installProblem(address, sop, initialState) {
@@ -135,4 +135,25 @@ test("Open edX: an untouched second tab submits the work of the first", async ()
   const answer = await submit(second);
   assert.deepEqual([answer.score, exercisesOf(answer)], [0.5, [CHALLENGE]]);
   await first.context().close();
+});
+
+test("Open edX: work that was not submitted returns in this browser, but not after a reset", async () => {
+  const page = await visit(`${platform.origin}/problem`);
+  const frame = page.frameLocator("iframe").frameLocator("iframe");
+  const problemFrame = () => page.mainFrame().childFrames()[0];
+  await within(frame)("course").waitFor();
+  await submit(page);
+  await within(frame)("course").waitFor();
+  const state = await problemFrame().evaluate(() => window.getState());
+  await within(frame)(`challenge-${CHALLENGE}`).click();
+  await handIn(frame);
+  await isBackedUp(problemFrame(), ({ mark }) => mark.score === 0.5);
+  await page.evaluate((state) => window.render(state), state);
+  await within(frame)(`challenge-${CHALLENGE}`).getByText("solved").waitFor();
+  const answer = await submit(page);
+  assert.deepEqual([answer.score, exercisesOf(answer)], [0.5, [CHALLENGE]]);
+  await page.evaluate(() => window.render(""));
+  await within(frame)("course").waitFor();
+  assert.equal((await submit(page)).score, 0);
+  await page.context().close();
 });
