@@ -151,6 +151,11 @@ export class Record {
     return this.#report !== null;
   }
 
+  /** A text that changes with the student's work, but not when an exercise is only opened. */
+  get work() {
+    return this.#report?.work;
+  }
+
   get #mark() {
     return [this.#report ?? this.#before, this.#unmerged, this.#floor].reduce(higher);
   }

@@ -445,10 +445,12 @@ class Session {
   #presence = new Presence();
   #began = Date.now();
   #isOver = false;
-  /** The text to save, with the number of the page's reports that it includes. */
-  #latest = { text: null, reports: 0 };
-  #reports = 0;
-  #sentReports = 0;
+  /** The text to save, with the number of changes that it includes. */
+  #latest = { text: null, changes: 0 };
+  /** The work that the page has reported last, and how often it has changed. */
+  #work;
+  #changes = 0;
+  #sentChanges = 0;
   #saving = Promise.resolve();
   #committing = Promise.resolve();
   #isCommitQueued = false;
@@ -500,7 +502,7 @@ class Session {
   }
 
   get #hasUnsavedWork() {
-    return this.#sentReports < this.#reports || this.#platform.isInDoubt;
+    return this.#sentChanges < this.#changes || this.#platform.isInDoubt;
   }
 
   /** Whether this tab has all the student's work, as far as it can tell. */
@@ -537,10 +539,10 @@ class Session {
   }
 
   #leave() {
-    // The first report is of earlier visits.
-    const hasWorked = this.#reports > 1;
+    // The first change brings the work of earlier visits.
+    const hasWorked = this.#changes > 1;
     // Ending a session may write too. It is worth that only for a completion, which some platforms record no earlier.
-    const shouldEnd = this.#hasUnsavedWork || (hasWorked && (this.#record.isComplete || this.#platform.endsWithoutOverwriting));
+    const shouldEnd = this.#hasUnsavedWork || this.#platform.endsWithoutOverwriting || (hasWorked && this.#record.isComplete);
     const mayWrite = this.#isCurrent;
     this.#stop();
     if (!mayWrite || !shouldEnd) {
@@ -554,8 +556,13 @@ class Session {
   }
 
   #takeChange() {
-    this.#reports += 1;
     this.#presence.renew();
+    if (this.#record.work === this.#work) {
+      this.#backUp();
+      return;
+    }
+    this.#work = this.#record.work;
+    this.#changes += 1;
     this.#save();
     if (this.#student) {
       this.#share();
@@ -605,17 +612,17 @@ class Session {
       }
       // Another tab may have saved since, if the platform shares its values between them.
       await resume(this.#record, this.#platform.newText());
-      const reports = this.#reports;
+      const changes = this.#changes;
       const text = await this.#platform.textOf(this.#record);
       const rest = this.#backup.isWorking ? "Continue in this browser, which keeps the rest." : "";
       notice(text === null ? `The learning platform has room only for your score. ${rest}` : "", "room");
-      this.#latest = { text: text ?? this.#latest.text, reports };
+      this.#latest = { text: text ?? this.#latest.text, changes };
       this.#queueCommit();
     });
   }
 
   #report() {
-    this.#sentReports = this.#latest.reports;
+    this.#sentChanges = this.#latest.changes;
     return this.#platform.report(this.#record, Date.now() - this.#began, this.#latest.text);
   }
 

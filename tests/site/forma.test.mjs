@@ -160,7 +160,7 @@ test("Forma: a tab that has slept through newer work saves nothing, and asks to 
   await asleep.context.close();
 });
 
-test("Forma: a forgotten tab on another computer lowers no score, whether it is closed or used after a sleep", async () => {
+test("Forma: a forgotten tab on another computer lowers no score, whether it is browsed, closed, or used after a sleep", async () => {
   const { server, open, score } = await forma("course", { a: beforeHandIn() });
   const closed = await open("a");
   await hasSaved(closed);
@@ -169,6 +169,8 @@ test("Forma: a forgotten tab on another computer lowers no score, whether it is 
   const awake = await open("a");
   await solveChallenge(awake);
   await until(() => score("a") === share(server, 1), "the gradebook has the challenge");
+  await closed.find(`lesson-${LESSON}`).click();
+  await isBackedUp(closed.tab, ({ progress }) => progress.includes(`last = "${LESSON}"`) && progress.includes('step = "predict"'));
   await hidePage(closed.tab);
   assert.equal(score("a"), share(server, 1));
 

@@ -22,6 +22,18 @@ fn a_platforms_score_follows_the_total_when_an_exercise_is_added() {
 }
 
 #[test]
+fn opening_an_exercise_is_no_new_work() {
+    let mut tab = Tab::default();
+    tab.submit(&exercise("lose-memo", 3), false, 1);
+    let before = tab.progress.without_visits();
+    tab.open(&exercise("which-gone", 3), 2);
+    tab.open(&exercise("lose-memo", 3), 3);
+    assert_eq!(tab.progress.without_visits(), before);
+    tab.progress.save_draft(&tab.learner, "which-gone", Draft::default(), false, 4);
+    assert_ne!(tab.progress.without_visits(), before);
+}
+
+#[test]
 fn an_excerpt_has_one_students_chosen_exercises_and_names_nobody_outside_an_assignment() {
     let named = "submission = 1\nexercise = 'lose-memo'\nrevision = 3\nengine = '1'\nseed = 1\nname = 'Visitor'\n";
     let stored = format!("progress = 2\n[[record]]\nexercise = 'lose-memo'\n[[record.try]]\ntext = {named:?}");

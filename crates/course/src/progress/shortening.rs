@@ -3,6 +3,7 @@
 //! Every form has the same mark, and lets no variant count again whose answers were shown.
 
 use super::record::Record;
+use super::register::Register;
 use super::{Draft, GradedTry, Progress, Step};
 use crate::questions::streak::Streak;
 
@@ -41,6 +42,23 @@ impl Progress {
             }
         }
         (remaining == 0).then_some(short)
+    }
+
+    /// The progress without the traces of merely opening exercises.
+    #[must_use]
+    pub fn without_visits(&self) -> Self {
+        let mut work = self.clone();
+        work.last = Register::default();
+        for records in work.records.values_mut() {
+            for record in records.values_mut() {
+                record.draft.take_if(|draft| draft.time == 0);
+            }
+            records.retain(|_, record| {
+                record.is_done || record.tries > 0 || record.draft.is_some() || !record.graded.is_empty()
+            });
+        }
+        work.records.retain(|_, records| !records.is_empty());
+        work
     }
 }
 

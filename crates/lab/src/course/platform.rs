@@ -22,6 +22,8 @@ const EXERCISES: &str = "data-exercises";
 pub(super) struct Report {
     /// `None` while unreadable progress must not be replaced.
     progress: Option<String>,
+    /// A text that changes with the student's work, but not when an exercise is only opened.
+    work: String,
     #[serde(flatten)]
     mark: Mark,
     tries: BTreeMap<String, u32>,
@@ -66,6 +68,7 @@ impl Report {
         let assigned: Vec<Assigned> = ids.iter().map(|id| Assigned::new(id, points(id))).collect();
         let mut report = Self {
             progress: Some(ProgressStore::with_drafts_id(progress.text())),
+            work: ProgressStore::with_drafts_id(progress.without_visits().text()),
             mark: progress.mark(learner, &assigned),
             tries: BTreeMap::new(),
             submissions: Vec::new(),
