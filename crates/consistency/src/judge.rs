@@ -6,7 +6,8 @@ use crate::budget::Budget;
 use crate::history::{History, Moment};
 use crate::linearizability::{Checker, Decision};
 use crate::problem::Problem;
-use crate::report::{Anomaly, AnomalyKind, KeyReport, LinearizationPoint, Report, Verdict};
+use crate::report::{Anomaly, AnomalyKind, Answer, KeyReport, LinearizationPoint, Report, Verdict};
+use crate::session_guarantees::Versions;
 use crate::{anomalies, blame, edits};
 
 /// Preparing an operation takes about as long as this many steps of the search.
@@ -137,7 +138,8 @@ impl Work {
                 operations,
                 verdict,
                 anomalies,
-                has_appends: true,
+                read_your_writes: Answer::Unknown,
+                monotonic_reads: Answer::Unknown,
                 is_bounded,
             });
         }
@@ -159,7 +161,7 @@ impl Work {
     }
 
     fn finish_key(&mut self, history: &History, decision: Decision) {
-        let Some(CurrentKey { operations, anomalies, is_bounded, checker }) = self.current.take() else { return };
+        let Some(CurrentKey { operations, mut anomalies, is_bounded, checker }) = self.current.take() else { return };
         let verdict = match decision {
             Decision::Yes(order) => Verdict::Yes(points(history, &order)),
             Decision::No(core, minimal) => Verdict::No(blame::explain(history, &checker.problem, &core, minimal)),
@@ -167,8 +169,16 @@ impl Work {
         };
         self.done += operations.len();
         let key = history.operations()[operations[0]].key.clone();
-        let has_appends = checker.problem.register.has_appends;
-        self.report.keys.push(KeyReport { key, operations, verdict, anomalies, has_appends, is_bounded });
+        let [read_your_writes, monotonic_reads] = if matches!(verdict, Verdict::Yes(_)) {
+            [Answer::Yes; 2]
+        } else if checker.problem.register.has_appends {
+            [Answer::Unknown; 2]
+        } else {
+            let versions = Versions::new(history, &checker.problem);
+            [AnomalyKind::ReadYourWrites, AnomalyKind::MonotonicReads].map(|kind| versions.judge(kind, &mut anomalies))
+        };
+        let report = KeyReport { key, operations, verdict, anomalies, read_your_writes, monotonic_reads, is_bounded };
+        self.report.keys.push(report);
     }
 }
 

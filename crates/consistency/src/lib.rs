@@ -32,6 +32,7 @@ pub mod picture;
 mod problem;
 mod register;
 mod report;
+mod session_guarantees;
 mod text;
 mod wording;
 

@@ -9,9 +9,9 @@ use crate::wording::{count, shown};
 pub enum Level {
     /// Every operation appears to take effect at one instant between its invocation and its response.
     Linearizable,
-    /// No client reads a value that is provably older than its own acknowledged write.
+    /// No client reads a value that is older than its own acknowledged write.
     ReadYourWrites,
-    /// No client reads a value that is provably older than one that it has already read.
+    /// No client reads a value that is older than one that it has already read.
     MonotonicReads,
 }
 
@@ -215,7 +215,8 @@ pub struct KeyReport {
     /// Its anomalies, by the invocation of the read. Of a counter or a set, the stale reads come last. They are not
     /// looked for in a text, or in a key that is both written and edited.
     pub anomalies: Vec<Anomaly>,
-    pub(crate) has_appends: bool,
+    pub(crate) read_your_writes: Answer,
+    pub(crate) monotonic_reads: Answer,
     /// Whether it is a counter or a set in which lost and doubled operations were looked for.
     pub(crate) is_bounded: bool,
 }
@@ -224,15 +225,13 @@ impl KeyReport {
     /// Whether a guarantee holds for this key.
     #[must_use]
     pub fn holds(&self, level: Level) -> Answer {
-        let kind = match (level, &self.verdict) {
-            (_, Verdict::Yes(_)) => return Answer::Yes,
-            (Level::Linearizable, Verdict::No(_)) => return Answer::No,
-            (Level::Linearizable, Verdict::Unknown(_)) => return Answer::Unknown,
-            _ if self.has_appends => return Answer::Unknown,
-            (Level::ReadYourWrites, _) => AnomalyKind::ReadYourWrites,
-            (Level::MonotonicReads, _) => AnomalyKind::MonotonicReads,
-        };
-        if self.anomalies.iter().any(|anomaly| anomaly.kind == kind) { Answer::No } else { Answer::Yes }
+        match (level, &self.verdict) {
+            (Level::Linearizable, Verdict::Yes(_)) => Answer::Yes,
+            (Level::Linearizable, Verdict::No(_)) => Answer::No,
+            (Level::Linearizable, Verdict::Unknown(_)) => Answer::Unknown,
+            (Level::ReadYourWrites, _) => self.read_your_writes,
+            (Level::MonotonicReads, _) => self.monotonic_reads,
+        }
     }
 
     /// The verdict in one sentence.

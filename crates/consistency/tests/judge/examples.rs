@@ -92,6 +92,25 @@ fn a_missing_value_violates_the_session_guarantees_of_a_client_that_knew_it() {
 }
 
 #[test]
+fn a_write_that_was_read_is_older_than_the_writes_that_begin_later() {
+    let slow = Operation::new("C2", "x", Call::Write("B".into()), 10, Outcome::ok(100));
+    let report = check(&history(&[slow, read("C1", "B", 20), write("A", 30, Outcome::ok(40)), read("C1", "B", 50)]));
+    assert_eq!(
+        [Level::ReadYourWrites, Level::MonotonicReads].map(|level| report.holds(level)),
+        [Answer::No, Answer::Yes]
+    );
+    assert_eq!(report.keys[0].anomalies[0].sentence, "C1 read B after its own write of A had been acknowledged.");
+}
+
+#[test]
+fn a_session_guarantee_without_a_proof_is_unknown() {
+    assert_eq!(check(&history(&[read("C1", "v9", 20)])).holds(Level::ReadYourWrites), Answer::Unknown);
+    let writes = ["a", "b", "a", "b"].map(|value| write(value, 10, Outcome::ok(100)));
+    let reads = [("a", 20), ("b", 30), ("a", 40), ("b", 50), ("a", 60)].map(|(value, at)| read("C2", value, at));
+    assert_eq!(check(&history(&[&writes[..], &reads].concat())).holds(Level::MonotonicReads), Answer::Unknown);
+}
+
+#[test]
 fn equal_moments_are_concurrent_unless_a_sequence_orders_them() {
     let mut operations = [write("v2", 10, Outcome::ok(20)), read("C2", "v1", 20)];
     assert_eq!(check(&history(&operations)).holds(Level::Linearizable), Answer::Yes);

@@ -135,7 +135,7 @@ pub fn sources(history: &History, read: &Operation) -> Vec<Option<usize>> {
 }
 
 /// Whether some order of versions that respects real time, with some source for each read, keeps every read at least
-/// as new as each earlier write (or each earlier read) of its client.
+/// as new as each earlier write (or each earlier read) of its client, and older than each write that follows it.
 pub fn session_guarantee_possible(history: &History, after_writes: bool) -> bool {
     let all = history.operations();
     let versions: Vec<usize> = (0..all.len()).filter(|&id| may_write(&all[id])).collect();
@@ -158,7 +158,9 @@ pub fn session_guarantee_possible(history: &History, after_writes: bool) -> bool
         reads.iter().all(|read| {
             let earlier = chosen.iter().filter(|(other, _)| other.client == read.client && precedes(other, read));
             let floor = earlier.map(|(_, rank)| *rank).max().flatten();
-            let oldest = sources(history, read).into_iter().map(rank).filter(|&rank| rank >= floor).min();
+            let later = || versions.iter().filter(|&&id| precedes(read, &all[id])).map(|&id| rank(Some(id)));
+            let fits = |rank: &Option<usize>| *rank >= floor && later().all(|later| *rank < later);
+            let oldest = sources(history, read).into_iter().map(rank).filter(fits).min();
             if !after_writes {
                 chosen.extend(oldest.map(|rank| (*read, rank)));
             }

@@ -87,19 +87,24 @@ fn long_histories_of_a_correct_register_are_linearizable() {
 }
 
 #[test]
-fn session_guarantees_raise_no_false_alarm_and_miss_little() {
+fn session_guarantees_are_never_wrong_and_seldom_unknown() {
     for (level, after_writes) in [(Level::ReadYourWrites, true), (Level::MonotonicReads, false)] {
         let mut found = 0;
-        let mut missed = 0;
+        let mut unknown = 0;
         for history in WORKLOADS[..3].iter().flat_map(|&workload| small(workload)) {
             let answer = check(&history).holds(level);
-            let possible = model::session_guarantee_possible(&history, after_writes);
-            assert!(answer == Answer::Yes || !possible, "{level:?} in {history:?}");
+            let exact =
+                if model::session_guarantee_possible(&history, after_writes) { Answer::Yes } else { Answer::No };
+            assert!([exact, Answer::Unknown].contains(&answer), "{level:?} is {answer:?} in {history:?}");
             found += usize::from(answer == Answer::No);
-            missed += usize::from(answer == Answer::Yes && !possible);
+            // A value that nobody wrote has no age.
+            let is_unwritten = |read: &Operation| {
+                matches!(read.outcome, Outcome::Read(_, Some(_))) && model::sources(&history, read).is_empty()
+            };
+            unknown += usize::from(answer == Answer::Unknown && !history.operations().iter().any(is_unwritten));
         }
-        println!("{level:?}: {found} found, {missed} missed");
-        assert!(found > 100 && missed * 10 < found, "{level:?}: {found} found, {missed} missed");
+        println!("{level:?}: {found} violated, {unknown} unknown");
+        assert!(found > 100 && unknown * 10 < found, "{level:?}: {found} violated, {unknown} unknown");
     }
 }
 
