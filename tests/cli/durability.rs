@@ -63,7 +63,8 @@ fn a_goal_that_no_design_meets_is_a_failure() {
 
 #[test]
 fn the_chart_and_a_playable_loss_are_saved() {
-    let [loss, chart] = ["sampled-loss.toml", "nines.svg"].map(|name| scratch(name).display().to_string());
+    let [loss, chart] =
+        ["sampled-loss.toml", "nines.svg"].map(|name| crate::unused_scratch(name).display().to_string());
     assert_eq!(replicarium(&["durability", "--disks", "3", "--save", &loss, "--svg", &chart]).code, Some(0));
     assert!(fs::read_to_string(chart).unwrap().contains("3 copies"));
     let run = replicarium(&["run", &loss]);

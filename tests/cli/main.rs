@@ -120,3 +120,10 @@ fn scratch(name: &str) -> PathBuf {
     std::fs::create_dir_all(&folder).expect("the folder can be made");
     folder.join(name)
 }
+
+/// Like [`scratch`], without what an earlier run has left there.
+fn unused_scratch(name: &str) -> PathBuf {
+    let path = scratch(name);
+    std::fs::remove_file(&path).or_else(|_| std::fs::remove_dir_all(&path)).ok();
+    path
+}

@@ -1,4 +1,4 @@
-//! No command replaces one of its inputs, however the path is spelled.
+//! No command replaces one of its inputs, however the path is spelled, or a scenario that is someone's work.
 
 use std::fs;
 
@@ -24,6 +24,24 @@ fn no_output_replaces_the_scenario() {
         assert_kept(&folder, "mine.toml", &["run", &scenario, flag]);
     }
     assert_kept(&folder, "mine.toml", &["search", &scenario, "--save"]);
+}
+
+#[test]
+fn a_saved_scenario_replaces_only_an_unchanged_saved_one() {
+    let folder = folder("own-work", &[("empty.toml", b""), ("deletion.toml", b"version = 2\n")]);
+    let path = format!("{folder}/empty.toml");
+    let save = |command: &[&str], path: &str| replicarium(&[command, &["--save", path]].concat());
+    let search = ["search", "ack-none", "--no-remedy"];
+    let durability = ["durability", "--disks", "3"];
+    assert_eq!([save(&search, &path).code, save(&durability, &path).code], [Some(1), Some(0)]);
+    let edited = fs::read_to_string(&path).unwrap() + "# Mine.\n";
+    fs::write(&path, &edited).unwrap();
+    let database = ["database", "--system", "postgresql", "--set", "standbys=0", "--no-remedy"];
+    for ended in [save(&search, &path), save(&durability, &path), save(&database, &folder)] {
+        assert!(ended.code == Some(2) && ended.err.contains("work that --save did not write"), "{}", ended.err);
+    }
+    assert_eq!(fs::read_to_string(path).unwrap(), edited);
+    assert_eq!(fs::read_dir(folder).unwrap().count(), 2);
 }
 
 #[test]

@@ -27,6 +27,7 @@ mod part;
 #[cfg(test)]
 mod reference;
 mod run;
+mod saved_scenario;
 mod scenarios;
 mod search;
 mod suggest;
@@ -67,7 +68,7 @@ Exit codes:
   1    an expectation, an invariant, a submission or the lint failed, a history is not linearizable, a search
        found a failure or a loss, or no design meets a durability goal
   2    invalid arguments or input, or the output can't be written
-  3    a run reached its size limit before the end, or `check` could not decide
+  3    a run reached its size limit before the end, chaos generated no fault, or `check` could not decide
   130  interrupted by Ctrl+C (143 by SIGTERM)
 
 Ctrl+C stops and reports what was found so far; a second Ctrl+C stops at once.";
@@ -122,7 +123,7 @@ enum ExitStatus {
     Failure,
     /// Nothing failed, but a run reached a size limit before its end.
     Full,
-    /// The consistency judge ran out of its budget.
+    /// Nothing failed, but the check has no answer, as when the consistency judge runs out of its budget.
     Undecided,
     /// Some input could not be used, and that has been reported.
     BadInput,

@@ -65,7 +65,7 @@ pub fn write_file(host: &dyn Host, path: &Path, fill: impl FnOnce(&mut dyn Write
 }
 
 /// Whether it is a device or a pipe. `/dev/stdout` counts even if the shell has redirected it to a file.
-fn is_stream(host: &dyn Host, path: &Path) -> bool {
+pub(crate) fn is_stream(host: &dyn Host, path: &Path) -> bool {
     let is_special = path.starts_with("/dev") || path.starts_with("/proc");
     host.metadata(path).is_ok_and(|metadata| metadata.kind == FileKind::Other || (metadata.is_link && is_special))
 }

@@ -186,7 +186,7 @@ fn print(host: &dyn Host, heading: &str, report: &SearchReport, json: bool, save
     }
     match (&report.counterexample, save) {
         (Some(found), Some(path)) => {
-            host.save(&[(path, &found.scenario)])?;
+            host.save(&[(path, crate::saved_scenario::contents(host, path, &found.scenario)?)])?;
         }
         (None, Some(path)) => host.note(&format!("nothing was found, so {} was not written", path.display())),
         (_, None) => {}

@@ -16,9 +16,9 @@ use replicarium_session::analysis::{DatabaseFailure, DatabaseSearch};
 use replicarium_systems::{Configuration, FILE_BYTES_LIMIT, Reading, System, read_files};
 
 use self::check::Check;
-use crate::ExitStatus;
 use crate::host::Host;
 use crate::lines::Lines;
+use crate::{ExitStatus, saved_scenario};
 
 #[derive(Args)]
 pub struct Arguments {
@@ -84,8 +84,13 @@ pub fn database(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     let report = DatabaseReport::new(answer.clone(), Some(&reading));
     if let Some(folder) = &arguments.save {
         host.create_folder(folder).with_context(|| format!("{} can't be created", folder.display()))?;
-        let files = report.rows.iter().map(|row| (folder.join(format!("{}.toml", row.failure)), &row.scenario));
-        host.save(&files.collect::<Vec<_>>())?;
+        let mut files = Vec::new();
+        for row in &report.rows {
+            let path = folder.join(format!("{}.toml", row.failure));
+            let text = saved_scenario::contents(host, &path, &row.scenario)?;
+            files.push((path, text));
+        }
+        host.save(&files)?;
     }
     if arguments.json {
         host.output().json(&report)?;

@@ -218,7 +218,9 @@ fn print(
         files.push((path, chart::Chart::new(&report.designs).with_goal(goal).svg(760, 440)));
     }
     if let Some(path) = &outputs.save {
-        files.push((path, model.sample_loss(seed).to_scenario().map_err(|error| flag_error(&error))?));
+        let scenario = model.sample_loss(seed).to_scenario().map_err(|error| flag_error(&error))?;
+        let is_printed = path == Path::new(STANDARD_OUTPUT);
+        files.push((path, if is_printed { scenario } else { crate::saved_scenario::contents(host, path, &scenario)? }));
     }
     for (_, text) in files.extract_if(.., |(path, _)| *path == Path::new(STANDARD_OUTPUT)) {
         host.output().write(&text)?;
