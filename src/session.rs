@@ -17,12 +17,12 @@ pub use replicarium_scenario::{
 pub use replicarium_session::analysis::{
     Absence, Arrow, Audit, AuditFindings, AuditSettings, Causality, CauseSearch, Causes, Comparison, Conclusion, Cone,
     Contender, Contrast, Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError,
-    DatabaseFailure, DatabaseRemedy, DatabaseRow, DatabaseSearch, Diagram, Evidence, Explanation, Fate, Fault, Favours,
-    Finding, FirstDifference, Happening, Harm, HarmDone, Heartbeats, Judgement, Landmark, Learned, Link, Loss, Measure,
-    Mood, Outage, OutcomeRow, Parting, Point, Primacy, Progress, Quiet, Remedies, RemediesFound, Remedy, RemedyChange,
-    RemedySearch, Search, SearchError, SearchFault, SearchGoal, SearchRemedy, SearchResult, SearchSettings,
-    SettingValue, Setup, Shared, Side, Situation, Sort, Step, TOLD_LIMIT, Told, Trouble, Wait, WhyError, WriteOutage,
-    WritesInFlight,
+    DatabaseFailure, DatabaseRemedy, DatabaseRow, DatabaseSearch, Diagram, Doubt, Evidence, Explanation, Fate, Fault,
+    Favours, Finding, FirstDifference, Happening, Harm, HarmDone, Heartbeats, Judgement, Landmark, Learned, Link, Loss,
+    Measure, Mood, Outage, OutcomeRow, Parting, Point, Primacy, Progress, Quiet, Remedies, RemediesFound, Remedy,
+    RemedyChange, RemedySearch, Search, SearchError, SearchFault, SearchGoal, SearchRemedy, SearchResult,
+    SearchSettings, SettingValue, Setup, Shared, Side, Situation, Sort, Step, TOLD_LIMIT, Told, Trouble, Wait,
+    WhyError, WriteOutage, WritesInFlight,
 };
 // The names of earlier releases.
 pub use replicarium_session::analysis::{

@@ -1,6 +1,6 @@
 //! `replicarium database`.
 
-use super::{replicarium, replicarium_reading, scratch};
+use super::{replicarium, replicarium_reading, scratch, unused_scratch};
 
 const FILE: &str =
     "synchronous_commit = on\r\nprimary_conninfo = 'password=hunter2'\r\nsynchronous_commit = 'off' # fast\r\n";
@@ -8,7 +8,7 @@ const FILE: &str =
 #[test]
 #[ignore = "slow"]
 fn a_file_gets_an_answer_whose_runs_can_be_replayed_without_its_passwords() {
-    let folder = scratch("database-runs");
+    let folder = unused_scratch("database-runs");
     let arguments = ["database", "-", "--set", "standbys=0", "--json", "--save", folder.to_str().unwrap()];
     let ended = replicarium_reading(&arguments, FILE);
     assert_eq!(ended.code, Some(1), "{}", ended.err);
@@ -73,7 +73,7 @@ fn thresholds_accept_a_bounded_loss_and_refuse_a_long_outage() {
     };
     assert_eq!([code("deletion", &["--max-loss", "24h"]), code("deletion", &["--max-loss", "23h"])], [0, 1]);
     assert_eq!(code("last-copy-destroyed", &["--max-loss", "1h"]), 1);
-    let outage = |limit| code("primary-destroyed", &["--max-loss", "1s", "--max-outage", limit]);
+    let outage = |limit| code("primary-destroyed", &["--set", "synchronous_mode=on", "--max-outage", limit]);
     assert_eq!([outage("1min"), outage("20s")], [0, 1]);
 }
 
@@ -139,6 +139,33 @@ fn a_loss_that_grows_with_the_lag_passes_only_if_the_status_shows_the_lag() {
     assert_eq!(check("process-crash", "").code, Some(0));
 }
 
+/// The exit code of a check of one failure, and that failure's row.
+fn checked_row(file: &str, failure: &str, more: &[&str]) -> (Option<i32>, serde_json::Value) {
+    let arguments = ["database", "-", "--no-remedy", "--json", "--fail-on", failure];
+    let ended = replicarium_reading(&[&arguments, more].concat(), file);
+    let report = ended.json();
+    let row = report["rows"].as_array().unwrap().iter().find(|row| row["failure"] == failure);
+    (ended.code, row.unwrap().clone())
+}
+
+#[test]
+fn what_was_not_established_is_unknown_in_the_text_the_json_and_the_exit_code() {
+    let replicated = "[mysqld]\nlog_bin = log\nrelay_log = relay\nsync_binlog = 1\n";
+    let long_timeout =
+        format!("{replicated}rpl_semi_sync_source_enabled = ON\nrpl_semi_sync_source_timeout = 3600000\n");
+    for (file, failure, text) in [
+        (replicated, "primary-destroyed", "The latest commits, or more"),
+        ("[mysqld]\nsync_binlog = 1\n!includedir conf.d\n", "power-cut", "Not known"),
+        ("[mysqld]\nlog_bin = log\n", "power-cut", "Not known"),
+        (&long_timeout, "last-copy-destroyed", "Not known"),
+    ] {
+        let (code, row) = checked_row(file, failure, &["--max-loss", "1s"]);
+        let unknown = serde_json::json!({ "kind": "unknown", "durationMs": null, "text": text });
+        assert_eq!((code, &row["loss"]), (Some(2), &unknown), "{file}");
+    }
+    assert_eq!(checked_row(replicated, "primary-destroyed", &[]).0, Some(1), "some loss is established");
+}
+
 #[test]
 fn the_heading_has_the_version_of_the_image() {
     let report = replicarium_reading(&["database", "-", "--no-remedy"], "services:\n  db: {image: 'postgres:17'}").out;
@@ -155,7 +182,7 @@ fn a_form_that_is_not_read_points_to_the_status_command() {
 fn a_sentinel_on_the_masters_machine_blocks_only_the_check_of_the_failover() {
     let file = "sentinel monitor m 192.0.2.1 6379 1\nsentinel announce-ip 192.0.2.1\n\
                 sentinel known-sentinel m 192.0.2.2 26379 id2\n";
-    let loss = ["database", "-", "--no-remedy", "--fail-on", "primary-destroyed", "--max-loss", "1s"];
+    let loss = ["database", "-", "--no-remedy", "--fail-on", "primary-destroyed", "--set=wait=1", "--set=replicas=2"];
     assert_eq!(replicarium_reading(&loss, file).code, Some(0));
     let outage = replicarium_reading(&[&loss[..], &["--max-outage", "1min"]].concat(), file);
     assert!(outage.code == Some(2) && outage.err.contains("leaves 1 of 2 Sentinels"), "{}", outage.err);

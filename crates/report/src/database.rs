@@ -1,7 +1,7 @@
 //! What a real database would lose.
 
 use replicarium_session::Session;
-use replicarium_session::analysis::{DataLoss, DatabaseAnswer, DatabaseRemedy, DatabaseRow, WriteOutage};
+use replicarium_session::analysis::{DataLoss, DatabaseAnswer, DatabaseRemedy, DatabaseRow, Doubt, WriteOutage};
 use replicarium_systems::{Configuration, Reading};
 use serde::Serialize;
 
@@ -25,11 +25,11 @@ pub struct DatabaseReport {
     pub sentence: String,
     /// What it assumes because nothing gave it. The sentence ends with these.
     pub assumptions: Vec<String>,
-    /// The warnings about input that may change the answer, but was not used. A check must not pass with any.
+    /// The warnings about input that may change the answer, but was not used.
     pub unread: Vec<String>,
     /// The warnings that say where the replication that is happening differs from the settings.
     pub differences: Vec<String>,
-    /// Why the status doesn't show the replication lag, or null. With it, a failover's loss has no known bound.
+    /// Why the replication lag is not known, if a row's loss grows with it. Otherwise null.
     pub unknown_lag: Option<String>,
     /// False if no write succeeds even without a fault. Then there are no rows.
     pub is_writable: bool,
@@ -83,7 +83,7 @@ pub struct DatabaseRowReport {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ImpactReport {
-    /// Its kind, or `not-found`.
+    /// Its kind, `not-found`, or `unknown` if the real system may do worse than the runs did.
     pub kind: String,
     /// Its length, or null if the kind has none.
     pub duration_ms: Option<f64>,
@@ -149,6 +149,7 @@ impl DatabaseReport {
             support: key.support.name().to_owned(),
             reason: key.reason.clone(),
         });
+        let grows_with_lag = answer.rows.iter().any(|row| row.loss_doubt == Some(Doubt::UnknownLag));
         let configuration = &answer.configuration;
         let without_files = Reading::from(configuration.clone());
         let origin = |name: &str| (name.to_owned(), reading.unwrap_or(&without_files).origin(name).name().to_owned());
@@ -172,7 +173,7 @@ impl DatabaseReport {
             keys: keys.collect(),
             warnings: reading.into_iter().flat_map(|reading| reading.notes.clone()).chain(answer.warnings).collect(),
             limits: reading.into_iter().flat_map(Reading::limits).map(str::to_owned).chain(answer.limits).collect(),
-            unknown_lag: reading.and_then(|reading| reading.unknown_lag).map(str::to_owned),
+            unknown_lag: reading.and_then(|reading| reading.unknown_lag).filter(|_| grows_with_lag).map(str::to_owned),
             checked: answer.checked,
             scenario: answer.scenario.to_toml(),
         }
@@ -187,10 +188,9 @@ impl DatabaseRowReport {
             None
         };
         let stopped = if let WriteOutage::For(span) = row.outage { Some(span) } else { None };
-        let impact = |kind: &str, span: Option<_>, text| ImpactReport {
-            kind: kind.to_owned(),
-            duration_ms: span.map(span_milliseconds),
-            text,
+        let impact = |kind: &str, span: Option<_>, doubt: Option<Doubt>, text| match doubt {
+            Some(_) => ImpactReport { kind: "unknown".to_owned(), duration_ms: None, text },
+            None => ImpactReport { kind: kind.to_owned(), duration_ms: span.map(span_milliseconds), text },
         };
         let remedy = |remedy: DatabaseRemedy| DatabaseRemedyReport {
             settings: settings(&remedy.configuration)
@@ -206,8 +206,8 @@ impl DatabaseRowReport {
         Self {
             failure: row.failure.name().to_owned(),
             title: row.title,
-            loss: impact(row.loss.name(), lost, row.loss_text),
-            outage: impact(row.outage.name(), stopped, row.outage_text),
+            loss: impact(row.loss.name(), lost, row.loss_doubt, row.loss_text),
+            outage: impact(row.outage.name(), stopped, row.outage_doubt, row.outage_text),
             caveat: row.caveat,
             runs: row.runs,
             remedy: row.remedy.map(remedy),

@@ -137,6 +137,26 @@ impl Configuration {
         value::save_points(self.text("save")).unwrap_or_default()
     }
 
+    /// Whether there are replicas, and a write is acknowledged without waiting for any of them.
+    #[must_use]
+    pub fn is_asynchronous(&self) -> bool {
+        match self.system() {
+            System::PostgreSql | System::Patroni => {
+                let names_standbys = self.standby_names().is_some() || self.flag("synchronous_mode");
+                let commits_locally = matches!(self.text("synchronous_commit"), "off" | "local");
+                self.flag("standbys") && (commits_locally || !names_standbys)
+            }
+            System::MySql | System::MariaDb => self.flag("replicas") && !self.flag("rpl_semi_sync_master_enabled"),
+            System::Redis => self.flag("replicas") && !self.flag("wait"),
+            System::MongoDb => self.number("members") > 1 && matches!(self.write_concern(), "0" | "1"),
+            System::Kafka => self.number("replication.factor") > 1 && self.text("acks") != "all",
+            System::Cassandra => {
+                self.number("replication_factor") > 1 && matches!(self.text("write_consistency"), "ANY" | "ONE")
+            }
+            System::Etcd => false,
+        }
+    }
+
     /// The names and values that differ from the defaults.
     #[must_use]
     pub fn changed(&self) -> Vec<(&'static str, &str)> {

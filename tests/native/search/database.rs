@@ -294,10 +294,6 @@ fn the_headline_is_the_worst_likely_loss_and_a_shared_machine_takes_all_servers(
     assert_eq!(shared.headline, "All data is lost if the shared machine is destroyed.");
     let destroying = [PrimaryDestroyed, ReplicaDestroyed, LastCopyDestroyed, ZoneDestroyed];
     assert_eq!(destroying.map(|failure| row(&shared, failure).loss), [DataLoss::Everything; 4]);
-    let search = DatabaseSearch::new(&configuration(System::PostgreSql, "standbys=0")).unwrap();
-    let unread = search.with_unread_input(true).with_remedies(false).finish().unwrap();
-    assert!(unread.headline.starts_with("Some input was not read"), "{}", unread.sentence);
-    assert_eq!(row(&unread, PowerCut).loss_text, "Not known");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, bail, ensure};
 use replicarium_engine::sim::Span;
-use replicarium_session::analysis::{DataLoss, DatabaseAnswer, DatabaseFailure, DatabaseRow};
+use replicarium_session::analysis::{DatabaseAnswer, DatabaseFailure, DatabaseRow, Doubt};
 use replicarium_systems::Reading;
 
 use crate::ExitStatus;
@@ -40,18 +40,14 @@ impl Check<'_> {
         if !answer.is_writable || !failed.is_empty() {
             return Ok(ExitStatus::Failure);
         }
-        let needs_failover = self.max_outage.is_some() && rows().any(|row| row.failure.takes_primary_machine());
-        if let Some(gap) = reading.gaps.iter().find(|gap| needs_failover || !gap.affects_only_failover) {
-            bail!("the check can't pass while input is unread, as in {}", gap.note);
-        }
-        if let Some(reason) = reading.unknown_lag {
-            for row in rows() {
-                let name = row.failure.name();
-                ensure!(
-                    !depends_on_lag(row, reading)?,
-                    "--max-loss can't pass on {name}, because that loss grows with the replication lag. {reason}"
-                );
+        for row in rows() {
+            let doubt = row.loss_doubt.or(self.max_outage.and(row.outage_doubt));
+            let Some(doubt) = doubt else { continue };
+            let gap = reading.gaps.iter().min_by_key(|gap| gap.affects_only_failover);
+            if let Some(gap) = gap.filter(|_| doubt == Doubt::UnreadInput) {
+                bail!("the check can't pass while input is unread. {}", gap.note);
             }
+            bail!("the check can't pass on {}, because {}", row.failure.name(), doubt.reason());
         }
         Ok(ExitStatus::Success)
     }
@@ -72,18 +68,4 @@ impl Check<'_> {
             (false, false) => None,
         }
     }
-}
-
-/// Whether the data that survives may come from a replica that writes don't wait for.
-fn depends_on_lag(row: &DatabaseRow, reading: &Reading) -> Result<bool> {
-    let preset = reading.configuration.preset()?;
-    if preset.servers.len() == 1 || matches!(row.loss, DataLoss::NotFound | DataLoss::SinceBackup(_)) {
-        return Ok(false);
-    }
-    if matches!(row.failure, DatabaseFailure::ProcessCrash | DatabaseFailure::PowerCut) {
-        // Every disk survives, so a replica's data counts only if it takes over.
-        let has_leader = !preset.words.leader.is_empty();
-        return Ok(has_leader && !preset.is_failover_manual && reading.is_asynchronous());
-    }
-    Ok(true)
 }

@@ -27,7 +27,7 @@ pub use compare::{
 pub use remedy::{RemedyChange, SettingValue};
 pub use search::{
     Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure,
-    DatabaseRemedy, DatabaseRow, DatabaseSearch, RemedySearch, Search, SearchError, SearchFault, SearchGoal,
+    DatabaseRemedy, DatabaseRow, DatabaseSearch, Doubt, RemedySearch, Search, SearchError, SearchFault, SearchGoal,
     SearchRemedy, SearchResult, SearchSettings, ServiceRemedy, WriteOutage,
 };
 pub use trouble::Trouble;

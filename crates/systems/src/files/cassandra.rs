@@ -26,8 +26,8 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     if let Some(entry) =
         collector.get("commitlog_disk_access_mode").filter(|entry| matches!(&*entry.value, "direct" | "auto"))
     {
-        let warning = "Early releases of Cassandra 5 don't flush safely with direct I/O (CASSANDRA-20692), so a power cut can lose more. Check yours.";
-        collector.warn(entry.place, warning);
+        let sentence = "Direct I/O is not simulated. Early releases of Cassandra 5 don't flush safely with it (CASSANDRA-20692), so a power cut can lose more.";
+        collector.gap(entry.place, sentence, None);
     }
     check_sync(collector)
 }

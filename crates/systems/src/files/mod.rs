@@ -69,8 +69,8 @@ const SENTINELS_LIMIT: usize = 7;
 /// If the system is unclear, it would reject a file, the files contradict each other, or they are too large.
 pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Reading, FileError> {
     check_size(files, system)?;
-    let files = files.iter().enumerate().map(|(index, (name, text))| File::new(index, name, text));
-    let given = files.collect::<Result<Vec<File>, FileError>>()?;
+    let given = files.iter().enumerate().map(|(index, (name, text))| File::new(index, name, text));
+    let given = given.collect::<Result<Vec<File>, FileError>>()?;
     let layers = Layers::of(&given)?;
     let inputs = layers.replace_in(&given);
     let mut own = Vec::new();
@@ -87,7 +87,11 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
     let wanted = forms::choose(&mut extracts, &own, system)?;
     own.extend(extracts.iter().flat_map(Extract::files).zip(given.len()..).map(|(file, index)| File { index, ..file }));
     own.iter().try_for_each(File::refuse_template)?;
+    let is_named =
+        system.is_some() || extracts.iter().any(|extract| extract.names_system || extract.observed_version.is_some());
     let system = detect::system(&mut own, wanted)?;
+    let may_be_mariadb = system == System::MySql && !is_named && !own.iter().any(mysql::has_key_of_mysql_alone);
+    let as_mariadb = may_be_mariadb.then(|| read_files(files, Some(System::MariaDb)).ok()).flatten();
     let files: Vec<&File> = own.iter().collect();
     forms::refuse_second_status(&extracts)?;
     let mut collector = Collector::new(system);
@@ -115,7 +119,11 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
         .map(Manager::name);
     reading.observed_version = status.and_then(|extract| extract.observed_version.clone());
     reading.image_version = extracts.iter().find_map(|extract| extract.image_version);
-    reading.unknown_lag = extracts.iter().find_map(|extract| extract.unknown_lag);
+    if let Some(status) = status {
+        reading.unknown_lag = status.unknown_lag;
+    }
+    reading.as_mariadb = as_mariadb.map(|other| other.configuration);
+    reading.check_system();
     Ok(reading)
 }
 

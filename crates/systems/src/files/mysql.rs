@@ -17,6 +17,9 @@ const FILTERS: Names = Names(
 const UNREAD: Names =
     Names("init_file defaults_file defaults_extra_file defaults_group_suffix innodb_read_only debug_no_sync");
 
+/// Common keys that are no settings, and that MariaDB lacks.
+const MYSQL_ALONE: Names = Names("gtid_mode enforce_gtid_consistency");
+
 /// Whether the server reads a group's lines.
 #[derive(Clone, Copy, PartialEq)]
 enum Group {
@@ -84,13 +87,23 @@ fn report_unsafe_values(collector: &mut Collector) {
                 None,
             );
         } else if FILTERS.contains(entry.name) && !entry.value.is_empty() {
-            collector.warn(entry.place, "The answer holds only for the tables that this filter lets through.");
+            let sentence = "Filters are not simulated. A table that this one leaves out has no copy on a replica.";
+            collector.gap(entry.place, sentence, None);
         }
     }
 }
 
 pub(super) fn has_only_groups(file: &File) -> bool {
     file.text.lines().map(str::trim_ascii).all(|line| line.is_empty() || line.starts_with(['#', ';', '[']))
+}
+
+/// Whether a file has a key that would stop MariaDB.
+pub(super) fn has_key_of_mysql_alone(file: &File) -> bool {
+    let is_of_mysql = |name: &str| {
+        MYSQL_ALONE.contains(name) || (System::MySql.setting(name).is_some() && System::MariaDb.setting(name).is_none())
+    };
+    let mut options = file.text.lines().filter_map(|line| OptionLine::parse(line.trim_ascii()).ok());
+    options.any(|option| !option.is_loose && is_of_mysql(&option.name))
 }
 
 fn semi_sync_switch(collector: &Collector) -> &'static str {

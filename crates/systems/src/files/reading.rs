@@ -8,6 +8,8 @@ use crate::configuration::{Configuration, SettingError};
 use crate::setting::{Source, Support};
 use crate::system::System;
 
+const UNMEASURED_LAG: &str = "Nothing here shows how far the replicas are behind, so a failover may lose more.";
+const UNCLEAR_SYSTEM: &str = "These settings were read as MySQL's, but they fit MariaDB too, whose defaults give another answer. Name the system with `--system`, or when you paste them.";
 const NO_BINARY_LOG: &str =
     "Without `log_bin` nothing is replicated, but the answer counts replicas. Set `log_bin` if it is on.";
 
@@ -35,7 +37,8 @@ pub struct Reading {
     pub observed_version: Option<String>,
     /// The major version in the tag of the server's image, if it is not the one that is modelled.
     pub image_version: Option<u8>,
-    /// Why the server's status doesn't show how far the replicas are behind. A failover may then lose any amount.
+    /// Why it is not known how far the replicas are behind, unless a status has measured that. A failover may then lose
+    /// any amount.
     pub unknown_lag: Option<&'static str>,
     pub(super) fault_kind: Option<FaultKind>,
     pub(super) status_limits: Vec<&'static str>,
@@ -43,6 +46,8 @@ pub struct Reading {
     pub(super) origins: BTreeMap<&'static str, Origin>,
     /// Whether the files show that no binary log is written.
     pub(super) lacks_binary_log: bool,
+    /// What MariaDB would make of the files, if nothing shows that they are MySQL's.
+    pub(super) as_mariadb: Option<Configuration>,
 }
 
 /// Where the value of a setting comes from.
@@ -106,10 +111,11 @@ impl From<Configuration> for Reading {
             fault_kind: None,
             observed_version: None,
             image_version: None,
-            unknown_lag: None,
+            unknown_lag: Some(UNMEASURED_LAG),
             status_limits: Vec::new(),
             origins,
             lacks_binary_log: false,
+            as_mariadb: None,
         }
     }
 }
@@ -126,28 +132,50 @@ impl Reading {
     /// # Errors
     /// As [`Configuration::set`].
     pub fn set(&mut self, name: &str, text: &str) -> Result<(), SettingError> {
+        let before = self.configuration.number(name);
         self.configuration.set(name, text)?;
+        if let Some((other, setting)) = self.as_mariadb.as_mut().zip(System::MySql.setting(name)) {
+            // MariaDB has only the older names. If it refuses the change, the two answers differ.
+            other.set(setting.aliases.first().unwrap_or(&setting.name), text).ok();
+        }
         let name = self.configuration.system().setting_name(name);
+        if let Some(servers @ ("standbys" | "replicas" | "members")) = name
+            && self.configuration.number(servers) > before
+        {
+            self.unknown_lag.get_or_insert(UNMEASURED_LAG);
+        }
         self.assumed.retain(|assumed| Some(*assumed) != name);
         self.origins.extend(name.map(|name| (name, Origin::Given)));
         for gap in self.gaps.extract_if(.., |gap| gap.setting == name || gap.is_derived) {
             self.notes.retain(|note| *note != gap.note);
         }
         self.check_binary_log();
+        self.check_system();
         Ok(())
     }
 
     /// MariaDB's model takes the binary log for granted if there are replicas.
     pub(super) fn check_binary_log(&mut self) {
         if self.lacks_binary_log && self.configuration.flag("replicas") && !self.configuration.flag("log_bin") {
-            self.notes.push(NO_BINARY_LOG.to_owned());
-            self.gaps.push(Gap {
-                note: NO_BINARY_LOG.to_owned(),
-                setting: Some("log_bin"),
-                affects_only_failover: false,
-                is_derived: true,
-            });
+            self.add_derived_gap(NO_BINARY_LOG, Some("log_bin"));
         }
+    }
+
+    /// Files that fit both MySQL and MariaDB have an answer only if the two behave alike.
+    pub(super) fn check_system(&mut self) {
+        let Some(mut other) = self.as_mariadb.clone() else { return };
+        // This decides only what readers see, so it changes no loss or outage.
+        let wait_point = "rpl_semi_sync_master_wait_point";
+        other.set(wait_point, self.configuration.text(wait_point)).ok();
+        let model = |configuration: &Configuration| configuration.preset().map(|preset| preset.to_toml()).ok();
+        if model(&other) != model(&self.configuration) {
+            self.add_derived_gap(UNCLEAR_SYSTEM, None);
+        }
+    }
+
+    fn add_derived_gap(&mut self, note: &str, setting: Option<&'static str>) {
+        self.notes.push(note.to_owned());
+        self.gaps.push(Gap { note: note.to_owned(), setting, affects_only_failover: false, is_derived: true });
     }
 
     /// Where the value of a setting comes from.
@@ -173,9 +201,6 @@ impl Reading {
         if !is_observed && configuration.flag("replicas") && configuration.flag("rpl_semi_sync_master_enabled") {
             assumptions.push("semi-synchronous replicas".to_owned());
         }
-        if self.unknown_lag.is_some() && self.is_asynchronous() {
-            assumptions.push("less than a second of lag".to_owned());
-        }
         let has_no_failover = matches!(system, System::PostgreSql | System::MySql | System::MariaDb)
             && (configuration.flag("standbys") || configuration.flag("replicas"));
         let lacks_quorum = (1..configuration.number("quorum")).contains(&configuration.number("sentinels"));
@@ -185,37 +210,14 @@ impl Reading {
         assumptions
     }
 
-    /// What the server's status can't show, as sentences. Show them with the limits of the model.
+    /// What the input can't show, as sentences. Show them with the limits of the model.
     #[must_use]
     pub fn limits(&self) -> Vec<&'static str> {
         let mut limits = self.status_limits.clone();
-        if self.is_asynchronous() {
+        if self.configuration.is_asynchronous() {
             limits.extend(self.unknown_lag);
         }
         limits
-    }
-
-    /// Whether there are replicas, and a write is acknowledged without waiting for any of them.
-    #[must_use]
-    pub fn is_asynchronous(&self) -> bool {
-        let settings = &self.configuration;
-        match settings.system() {
-            System::PostgreSql | System::Patroni => {
-                let names_standbys = settings.standby_names().is_some() || settings.flag("synchronous_mode");
-                let commits_locally = matches!(settings.text("synchronous_commit"), "off" | "local");
-                settings.flag("standbys") && (commits_locally || !names_standbys)
-            }
-            System::MySql | System::MariaDb => {
-                settings.flag("replicas") && !settings.flag("rpl_semi_sync_master_enabled")
-            }
-            System::Redis => settings.flag("replicas") && !settings.flag("wait"),
-            System::MongoDb => settings.number("members") > 1 && matches!(settings.write_concern(), "0" | "1"),
-            System::Kafka => settings.number("replication.factor") > 1 && settings.text("acks") != "all",
-            System::Cassandra => {
-                settings.number("replication_factor") > 1 && matches!(settings.text("write_consistency"), "ANY" | "ONE")
-            }
-            System::Etcd => false,
-        }
     }
 }
 

@@ -40,7 +40,8 @@ pub(super) fn write(reading: &Reading) -> String {
     let fault = FAULTS.iter().find(|(_, kind)| Some(*kind) == reading.fault_kind());
     let pairs = pairs.chain(fault.map(|(word, _)| (FAULT_KEY, *word)));
     let pairs = pairs.chain(reading.observed_version.as_deref().map(|version| (SERVER_KEY, version)));
-    let pairs = pairs.chain(reading.unknown_lag.map(|_| (LAG_KEY, "true")));
+    let lacks_lag = reading.observed_version.is_some() && reading.unknown_lag.is_some();
+    let pairs = pairs.chain(lacks_lag.then_some((LAG_KEY, "true")));
     let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
     let separator = if query.is_empty() { "" } else { "?" };
     format!("{ROUTE}/{}{separator}{query}", configuration.system().name())
@@ -77,8 +78,10 @@ pub(super) fn read(fragment: &str) -> Result<Reading, String> {
     let Some(state) = input else { return Ok(configuration.into()) };
     let mut reading = Reading::without_input(configuration, state);
     reading.assumed = assumed;
+    if observed_version.is_some() {
+        reading.unknown_lag = unknown_lag;
+    }
     reading.observed_version = observed_version;
-    reading.unknown_lag = unknown_lag;
     if let Some(kind) = fault {
         reading.set_fault(kind);
     }
@@ -120,6 +123,7 @@ mod tests {
             );
             let reloaded = read(&address).unwrap();
             assert_eq!(reloaded.may_hide_a_loss(), pasted.may_hide_a_loss());
+            assert!(reloaded.unknown_lag.is_some());
             assert!(reloaded.notes[0].contains("Paste it again"));
             assert_eq!(reloaded.assumed, pasted.assumed);
             assert_eq!(write(&reloaded), address);
@@ -135,6 +139,7 @@ mod tests {
             let mut pasted = replicarium_systems::read_files(&[("status.txt", &text)], None).unwrap();
             assert!(pasted.observed_version.is_some());
             assert_eq!(read(&write(&pasted)).unwrap().assumptions(), pasted.assumptions());
+            assert_eq!(read(&write(&pasted)).unwrap().unknown_lag.is_some(), pasted.unknown_lag.is_some());
             for (_, kind) in FAULTS {
                 pasted.set_fault(kind);
                 let reloaded = read(&write(&pasted)).unwrap();

@@ -14,7 +14,9 @@ pub(super) fn verdict(answer: &DatabaseAnswer, before: Option<&Before>) -> Html 
         return "Trying each failure while a client writes…".into();
     }
     let rest = answer.sentence.strip_prefix(&answer.headline).unwrap_or_default();
-    let before = if answer.has_unread_input { None } else { before };
+    // The comparison counts the failures that lose nothing, so each of those must be known.
+    let has_unknown_row = answer.rows.iter().any(|row| !row.has_loss() && row.loss_doubt.is_some());
+    let before = before.filter(|_| !answer.has_unread_input && !has_unknown_row);
     let Some((before, headline)) = before.and_then(|before| Some((before, before.headline(answer)?))) else {
         return html! { <><b>{ with_code(&answer.headline) }</b>{ rest }</> };
     };
@@ -47,7 +49,7 @@ pub(super) fn draw(
                 <th scope="row">{ row.title.clone() }{ row.caveat.as_ref().map(|_| " *") }
                     if before.is_some() && old.is_none() { { " " }<small class="new">{ "new" }</small> }
                 </th>
-                <td class={if row.has_loss() { "loss bad" } else if answer.has_unread_input { "loss" } else { "loss good" }}>{ row.loss_text.clone() }{ was(|row| &row.loss_text) }</td>
+                <td class={if row.has_loss() { "loss bad" } else if row.loss_doubt.is_some() { "loss" } else { "loss good" }}>{ row.loss_text.clone() }{ was(|row| &row.loss_text) }</td>
                 <td class="outage">{ row.outage_text.clone() }{ was(|row| &row.outage_text) }</td>
                 <td><button type="button" aria-label={format!("Show me: {}", row.title)} onclick={show.reform(move |_| index)}>{ "Show me" }</button></td>
             </tr>
@@ -70,7 +72,7 @@ pub(super) fn draw(
                 <tbody>{ for rows }</tbody>
             </table>
             <div class="remedy" data-testid="remedy">
-                { selected.map(|index| remedy(answer, &answer.rows[index], index < search.finished_rows(), manager, tried)) }
+                { selected.map(|index| remedy(&answer.rows[index], index < search.finished_rows(), manager, tried)) }
             </div>
             <ul class="warnings caveats">{ for caveats.into_iter().map(|text| html! { <li>{ format!("* {text}") }</li> }) }</ul>
             <ul class="warnings">{ for answer.warnings.iter().map(|text| html! { <li>{ text.clone() }</li> }) }</ul>
@@ -78,17 +80,11 @@ pub(super) fn draw(
     }
 }
 
-fn remedy(
-    answer: &DatabaseAnswer,
-    row: &DatabaseRow,
-    is_final: bool,
-    manager: Option<&str>,
-    tried: &Callback<MouseEvent>,
-) -> Html {
+fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Callback<MouseEvent>) -> Html {
     let title = html! { <b>{ row.title.clone() }{ ": " }</b> };
     let Some(remedy) = &row.remedy else {
         let text = match (row.has_loss(), is_final) {
-            (false, _) if answer.has_unread_input => "what is lost is not known, for the reasons above.",
+            (false, _) if row.loss_doubt.is_some() => "what is lost is not known, for the reasons above.",
             (false, _) => "no loss was found, which is no proof that there is none.",
             (true, false) => "looking for settings that help…",
             (true, true) => "none of the settings that were tried reduces this loss.",

@@ -48,7 +48,8 @@ use replicarium_engine::world::Placement;
 pub use self::counterexample::Counterexample;
 pub use self::coverage::Coverage;
 pub use self::database::{
-    DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure, DatabaseRemedy, DatabaseRow, DatabaseSearch, WriteOutage,
+    DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure, DatabaseRemedy, DatabaseRow, DatabaseSearch, Doubt,
+    WriteOutage,
 };
 use self::explorer::{Explored, Explorer, Shard};
 use self::origin::Origin;

@@ -55,6 +55,8 @@ enum FindingKind {
 pub(in crate::files) struct Extract<'a> {
     pub file: &'a File<'a>,
     pub system: System,
+    /// Whether an image or a chart names the system.
+    pub names_system: bool,
     /// What writes the servers' own files.
     pub manager: Option<Manager>,
     /// The priority of the settings that it writes.
@@ -96,6 +98,7 @@ impl<'a> Extract<'a> {
         Self {
             file,
             system,
+            names_system: manager == Some(Manager::Helm),
             manager,
             priority: Priority::Option,
             observed_version: None,

@@ -55,7 +55,9 @@ pub(super) fn read<'a>(context: &Context<'a, '_>, containers: &[Container], extr
         }
         let Some(first) = group.first() else { continue };
         let manager = if first.image.is_bitnami() { Manager::Variables } else { context.manager };
-        read_group(context, kind, &group, extract_of(extracts, context.file, system, manager));
+        let extract = extract_of(extracts, context.file, system, manager);
+        extract.names_system = true;
+        read_group(context, kind, &group, extract);
     }
 }
 

@@ -247,6 +247,32 @@ fn kafka_knows_which_file_and_which_prefix_decides() {
 }
 
 #[test]
+fn files_that_fit_mysql_and_mariadb_need_their_system_if_the_answers_differ() {
+    let logging = "[mysqld]\nlog_bin = log\n";
+    assert_gap(&[("my.cnf", logging)], "they fit MariaDB too");
+    let map = "apiVersion: v1\nkind: ConfigMap\ndata:\n  my.cnf: |\n    [mysqld]\n    log_bin = log\n";
+    assert_gap(&[("map.yaml", map)], "they fit MariaDB too");
+    assert_eq!(crate::read_files(&[("my.cnf", logging)], Some(crate::System::MySql)).unwrap().gaps, []);
+    for more in ["sync_binlog = 1", "gtid_mode = ON", "rpl_semi_sync_source_timeout = 5"] {
+        assert_eq!(read(&[("my.cnf", &format!("{logging}{more}"))]).gaps, [], "{more}");
+    }
+    let mut single = read(&[("my.cnf", "[mysqld]\ninnodb_flush_log_at_trx_commit = 1")]);
+    assert_eq!(single.gaps, []);
+    for (name, value, is_unclear) in
+        [("replicas", "2", true), ("sync_binlog", "1", false), ("rpl_semi_sync_source_enabled", "ON", false)]
+    {
+        single.set(name, value).unwrap();
+        assert_eq!(single.may_hide_a_loss(), is_unclear, "{name}");
+    }
+}
+
+#[test]
+fn a_feature_that_can_lose_more_is_a_gap() {
+    assert_gap(&[("my.cnf", "[mysqld]\nsync_binlog = 1\nbinlog_do_db = shop")], "line 3: Filters");
+    assert_gap(&[("cassandra.yaml", "commitlog_disk_access_mode: direct")], "line 1: Direct I/O");
+}
+
+#[test]
 fn mysql_reads_only_the_servers_groups_and_refuses_other_ways_to_replicate() {
     let text = "[client]\nsync_binlog=5\n[mysqld]\nloose-rpl-semi-sync-master-enabled # on\ninnodb_flush_log_at_trx_commit = '2'";
     let changed = [("rpl_semi_sync_source_enabled", "ON"), ("innodb_flush_log_at_trx_commit", "2"), ("replicas", "1")];

@@ -30,7 +30,7 @@ fn postgresql_counts_only_what_can_take_over_and_the_weakest_commit() {
         ["standbys", "backups", "machines"].map(|name| reading.origin(name)),
         [Origin::Observed, Origin::Given, Origin::Assumed]
     );
-    assert_eq!(reading.assumptions(), ["separate machines", "less than a second of lag", "manual failover"]);
+    assert_eq!(reading.assumptions(), ["separate machines", "manual failover"]);
     for (archiver, mode) in [("true|wal-g", "on"), ("false|wal-g", "off"), ("true|", "off")] {
         assert_value(
             &[("", &postgresql("", &["archive_mode|on|", &format!("archiver|{archiver}")]))],
@@ -168,5 +168,8 @@ fn a_replica_of_redis_that_replies_can_still_lag() {
     let also_failing = status(&info(100, 500), &(info(200, 700) + "aof_last_write_status:err\n"));
     assert_eq!(also_failing.fault_kind(), Some(FaultKind::DiskError));
     assert!(status("", &info(600, 700)).unknown_lag.is_some());
-    assert!(status("", &info(700, 700)).unknown_lag.is_none());
+    let mut measured = status("", &info(700, 700));
+    assert!(measured.unknown_lag.is_none());
+    measured.set("replicas", "3").unwrap();
+    assert!(measured.unknown_lag.is_some(), "the added replicas were not measured");
 }

@@ -9,8 +9,9 @@ use replicarium_scenario::Scenario;
 use replicarium_systems::{Configuration, Preset, Support};
 
 use super::deployment::{DatabaseError, Deployment, HOLD_LIMIT};
+use super::doubt::{Doubt, Unknowns};
 use super::failure::DatabaseFailure;
-use super::impact::{DataLoss, WriteOutage, duration};
+use super::impact::{DataLoss, NOT_KNOWN, WriteOutage, duration};
 use super::remedy::DatabaseRemedy;
 use super::row::RowSearch;
 use super::story;
@@ -55,12 +56,16 @@ pub struct DatabaseRow {
     pub failure: DatabaseFailure,
     /// The failure in the system's words.
     pub title: String,
-    /// The worst loss.
+    /// The worst loss in the runs.
     pub loss: DataLoss,
+    /// Why the real loss is not known, and may be greater.
+    pub loss_doubt: Option<Doubt>,
     /// The loss in words.
     pub loss_text: String,
     /// The worst outage, which may come from another run.
     pub outage: WriteOutage,
+    /// Why the real outage is not known, and may be longer.
+    pub outage_doubt: Option<Doubt>,
     /// The outage in words.
     pub outage_text: String,
     /// Where the real system can do worse than the model in this failure.
@@ -80,14 +85,22 @@ pub(super) fn title(failure: DatabaseFailure, preset: &Preset) -> String {
 }
 
 impl DatabaseRow {
-    pub(super) fn new(search: &RowSearch, shown: &Trial, replay: &Session) -> Result<Self, DatabaseError> {
+    pub(super) fn new(
+        search: &RowSearch,
+        unknowns: Unknowns,
+        shown: &Trial,
+        replay: &Session,
+    ) -> Result<Self, DatabaseError> {
         let RowSearch { failure, loss, outage, .. } = *search;
         let runs = search.experiment.as_ref().map_or(0, |experiment| experiment.runs);
         let preset = &search.deployment.preset;
         let title = title(failure, preset);
         let backups = &search.deployment.backups;
         let has_archive = backups.iter().any(|backup| backup.delay.is_none() && backup.log_archive.is_some());
+        let loss_doubt = unknowns.loss_doubt(&search.deployment, failure, loss);
+        let outage_doubt = unknowns.outage_doubt(failure, outage);
         let loss_text = match backups.iter().find_map(|backup| backup.delay) {
+            _ if loss_doubt.is_some() => loss.doubtful_text(preset.words.write),
             Some(delay) if failure == DatabaseFailure::Deletion && loss == DataLoss::NotFound && !has_archive => {
                 format!("No loss found if you act within {}", duration(delay))
             }
@@ -101,7 +114,9 @@ impl DatabaseRow {
         Ok(Self {
             scenario: story::scenario(&search.deployment, shown, replay, &title)?,
             loss_text,
-            outage_text: outage.text(preset.words.follower),
+            loss_doubt,
+            outage_text: outage_doubt.map_or_else(|| outage.text(preset.words.follower), |_| NOT_KNOWN.to_owned()),
+            outage_doubt,
             remedy: None,
             caveat: (!caveats.is_empty()).then(|| caveats.join(" ")),
             failure,
@@ -134,7 +149,9 @@ impl DatabaseAnswer {
         let mut warnings = changed(Support::Ignored);
         let hold = duration(deployment.hold());
         if deployment.reaction_time() > HOLD_LIMIT {
-            warnings.push(format!("Faults last {hold}, which is less than your timeouts. A longer one may lose more."));
+            warnings.push(format!(
+                "Faults last {hold}, which is less than your timeouts. What a longer one loses is not known."
+            ));
         }
         let mut limits = vec![format!(
             "A fault lasts about {hold}, and a destroyed machine is then replaced by an empty one. One that returns empty before the failover can lose more; the audit tries that as a wiped disk. Stopped machines come back in every order. Other failures, and combinations of these, may lose more."
@@ -176,13 +193,6 @@ impl DatabaseAnswer {
         self.is_writable = false;
         let reason = reason.map_or_default(|reason| format!(": {reason}"));
         self.say("No write succeeds".to_owned(), &format!("with these settings, even without a failure{reason}."));
-    }
-
-    pub(super) fn add(&mut self, mut row: DatabaseRow) {
-        if self.has_unread_input && !row.has_loss() {
-            "Not known".clone_into(&mut row.loss_text);
-        }
-        self.rows.push(row);
     }
 
     fn stops_writes(&self, failure: DatabaseFailure) -> bool {
@@ -239,10 +249,16 @@ impl DatabaseAnswer {
             sentences.push("Some input was not read or not simulated, so any failure may lose more.".to_owned());
         }
         sentences.extend(self.notable_rows(preset).into_iter().map(describe));
-        if !self.has_unread_input && losing().all(|row| row.failure.needs_backup()) {
+        let doubted = |doubt| self.rows.iter().any(|row| row.loss_doubt == Some(doubt));
+        if doubted(Doubt::LongTimeouts) {
+            sentences.insert(0, format!("Some losses are not known, because {}.", Doubt::LongTimeouts.reason()));
+        } else if !self.has_unread_input && losing().all(|row| row.failure.needs_backup()) {
             let others = counted((self.rows.len() - losing().count()) as u64, "failure");
             let which = if self.rows.iter().any(DatabaseRow::has_loss) { " that need no backup" } else { "" };
             sentences.push(format!("No loss was found in the {others}{which}."));
+        }
+        if doubted(Doubt::UnknownLag) {
+            sentences.push("The replication lag is not known.".to_owned());
         }
         let headline = sentences.remove(0);
         self.say(headline, &sentences.join(" "));

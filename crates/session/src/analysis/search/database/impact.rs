@@ -5,6 +5,7 @@ use replicarium_engine::sim::{Span, Time};
 /// A shorter wait is not counted as an outage.
 const SHORTEST_OUTAGE: Span = Span::from_millis(200);
 const SECOND: Span = Span::from_millis(1_000);
+pub(super) const NOT_KNOWN: &str = "Not known";
 
 /// Which acknowledged writes are lost. A greater value is worse.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -86,6 +87,16 @@ impl DataLoss {
             }
             Self::SinceSnapshot => format!("The {write}s since the last snapshot"),
             Self::Everything => "All data".to_owned(),
+        }
+    }
+
+    /// Like [`Self::text`], for a loss that the real system may exceed.
+    pub(super) fn doubtful_text(self, write: &str) -> String {
+        match self {
+            Self::NotFound => NOT_KNOWN.to_owned(),
+            Self::Writes(span) if span < SECOND => format!("The latest {write}s, or more"),
+            Self::SinceSync(interval) | Self::SinceBackup(interval) => Self::Writes(interval).doubtful_text(write),
+            _ => self.text(write),
         }
     }
 }

@@ -4,6 +4,7 @@
 mod answer;
 mod courses;
 mod deployment;
+mod doubt;
 mod failure;
 mod impact;
 mod outcome;
@@ -19,6 +20,8 @@ use replicarium_systems::{Configuration, Reading};
 pub use self::answer::{DatabaseAnswer, DatabaseRow};
 pub use self::deployment::DatabaseError;
 use self::deployment::Deployment;
+pub use self::doubt::Doubt;
+use self::doubt::Unknowns;
 pub use self::failure::DatabaseFailure;
 pub use self::impact::{DataLoss, WriteOutage};
 pub use self::remedy::DatabaseRemedy;
@@ -41,12 +44,13 @@ pub struct DatabaseSearch {
     deployment: Rc<Deployment>,
     failures: Vec<DatabaseFailure>,
     finds_remedies: bool,
+    unknowns: Unknowns,
     answer: DatabaseAnswer,
     stage: DatabaseStage,
 }
 
 impl DatabaseSearch {
-    /// Starts the search.
+    /// Starts a search of the model alone, whose replicas keep up. For a real database, use [`Self::of_reading`].
     ///
     /// # Errors
     /// If the settings don't fit together, or exceed a limit of the model.
@@ -55,23 +59,11 @@ impl DatabaseSearch {
         let failures =
             DatabaseFailure::ALL.iter().copied().filter(|failure| failure.applies_to(&deployment.preset)).collect();
         let answer = DatabaseAnswer::new(&deployment);
-        let mut search = Self { deployment, failures, finds_remedies: true, answer, stage: DatabaseStage::Ended };
+        let unknowns = Unknowns::default();
+        let mut search =
+            Self { deployment, failures, finds_remedies: true, unknowns, answer, stage: DatabaseStage::Ended };
         search.stage = search.next_row();
         Ok(search)
-    }
-
-    /// Sets what its answer says that it assumes, as `Reading::assumptions` words it.
-    #[must_use]
-    pub fn with_assumptions(mut self, assumptions: Vec<String>) -> Self {
-        self.answer.assumptions = assumptions;
-        self
-    }
-
-    /// Sets whether some input was not read. Its answer then says so first, and calls no failure free of loss.
-    #[must_use]
-    pub fn with_unread_input(mut self, has_unread_input: bool) -> Self {
-        self.answer.has_unread_input = has_unread_input;
-        self
     }
 
     /// Starts a search for what was read, with its assumptions, its gaps and the server's present fault.
@@ -79,8 +71,10 @@ impl DatabaseSearch {
     /// # Errors
     /// As [`Self::new`].
     pub fn of_reading(reading: &Reading) -> Result<Self, DatabaseError> {
-        let search = Self::new(&reading.configuration)?.with_assumptions(reading.assumptions());
-        let mut search = search.with_unread_input(reading.may_hide_a_loss());
+        let mut search = Self::new(&reading.configuration)?;
+        search.unknowns = Unknowns::new(reading);
+        search.answer.assumptions = reading.assumptions();
+        search.answer.has_unread_input = reading.may_hide_a_loss();
         search.answer.present_fault.clone_from(&reading.present_fault);
         Ok(search)
     }
@@ -145,7 +139,7 @@ impl DatabaseSearch {
             DatabaseStage::Replaying(search, shown, opening) => {
                 let opened = opening.go_on(|| false).map_err(|error| DatabaseError(error.to_string()))?;
                 let Some(opened) = opened else { return Ok(stage) };
-                self.answer.add(DatabaseRow::new(search, shown, &opened.session)?);
+                self.answer.rows.push(DatabaseRow::new(search, self.unknowns, shown, &opened.session)?);
                 return Ok(self.next_row());
             }
             DatabaseStage::Remedying(_, trials) => trials.step(),
@@ -173,13 +167,7 @@ impl DatabaseSearch {
                 DatabaseStage::Replaying(search, shown, replay)
             }
             DatabaseStage::Remedying(index, trials) if has_ended => {
-                let has_unread_input = self.answer.has_unread_input;
-                self.answer.rows[index].remedy = trials.selection.best.map(|mut remedy| {
-                    if has_unread_input && remedy.loss == DataLoss::NotFound {
-                        remedy.effect.push_str(" Part of the input was not read, so whether it is safe is not known.");
-                    }
-                    remedy
-                });
+                self.answer.rows[index].remedy = trials.selection.best;
                 self.next_remedy(index + 1)
             }
             stage => stage,
@@ -199,7 +187,7 @@ impl DatabaseSearch {
         next.map_or(DatabaseStage::Ended, |(index, row)| {
             let both_need_backup = |other: &&DatabaseRow| row.failure.needs_backup() && other.failure.needs_backup();
             let earlier = self.answer.rows.iter().filter(both_need_backup).find_map(|other| other.remedy.as_ref());
-            let trials = RemedyTrials::new(&self.answer.configuration, row.failure, row.loss, earlier);
+            let trials = RemedyTrials::new(&self.answer.configuration, self.unknowns, row.failure, row.loss, earlier);
             DatabaseStage::Remedying(index, Box::new(trials))
         })
     }

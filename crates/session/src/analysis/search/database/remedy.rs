@@ -9,6 +9,7 @@ use std::rc::Rc;
 use replicarium_systems::Configuration;
 
 use super::deployment::{Deployment, HOLD_LIMIT};
+use super::doubt::Unknowns;
 use super::failure::DatabaseFailure;
 use super::impact::{DataLoss, WriteOutage};
 use super::row::RowSearch;
@@ -36,6 +37,7 @@ pub struct DatabaseRemedy {
 
 pub(super) struct RemedyTrials {
     original: Configuration,
+    unknowns: Unknowns,
     failure: DatabaseFailure,
     loss: DataLoss,
     search: Option<RowSearch>,
@@ -52,12 +54,14 @@ fn severity(loss: DataLoss) -> DataLoss {
 impl RemedyTrials {
     pub(super) fn new(
         original: &Configuration,
+        unknowns: Unknowns,
         failure: DatabaseFailure,
         loss: DataLoss,
         earlier_backup: Option<&DatabaseRemedy>,
     ) -> Self {
         Self {
             original: original.clone(),
+            unknowns,
             failure,
             loss,
             search: None,
@@ -91,7 +95,7 @@ impl RemedyTrials {
         if helps && !has_ended {
             self.search = Some(search);
         } else if helps && search.worst().is_some() {
-            self.selection.conclude(Verdict::Works(DatabaseRemedy::new(&self.original, &search)));
+            self.selection.conclude(Verdict::Works(DatabaseRemedy::new(&self.original, self.unknowns, &search)));
         } else {
             self.selection.conclude(Verdict::Fails);
         }
@@ -113,14 +117,14 @@ impl RemedyTrials {
             return false;
         }
         if search.worst().is_some() && search.loss <= best.loss && search.outage <= best.outage {
-            *best = DatabaseRemedy::new(&self.original, search);
+            *best = DatabaseRemedy::new(&self.original, self.unknowns, search);
         }
         true
     }
 }
 
 impl DatabaseRemedy {
-    fn new(original: &Configuration, search: &RowSearch) -> Self {
+    fn new(original: &Configuration, unknowns: Unknowns, search: &RowSearch) -> Self {
         let configuration = search.deployment.configuration.clone();
         let words = &search.deployment.preset.words;
         let names = original.system().settings().iter().map(|setting| setting.name);
@@ -129,10 +133,13 @@ impl DatabaseRemedy {
             DataLoss::NotFound => "no loss is found".to_owned(),
             loss => format!("it loses {}", loss.text(words.write).to_ascii_lowercase()),
         };
-        let effect = match search.outage {
+        let mut effect = match search.outage {
             WriteOutage::NotFound => format!("Then {loss}."),
             outage => format!("Then {loss}, and writes stop {}.", outage.text(words.follower).to_ascii_lowercase()),
         };
+        if let Some(doubt) = unknowns.loss_doubt(&search.deployment, search.failure, search.loss) {
+            effect.extend([" It may lose more, because ", doubt.reason(), "."]);
+        }
         let lines = names.iter().map(|name| configuration.instruction_code(name)).collect();
         let cost = configuration.total_cost(&names);
         Self { configuration, lines, loss: search.loss, outage: search.outage, effect, cost, names }
