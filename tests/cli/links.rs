@@ -115,8 +115,9 @@ fn each_side_of_a_comparison_gets_the_commands_of_its_link() {
 #[test]
 fn the_scenario_of_a_link_can_be_written_out() {
     let ended = replicarium(&["scenarios", &link()]);
-    assert_eq!(ended.out, session(7, &[]).scenario().to_toml());
-    assert!(ended.err.contains("without its seed and commands"), "{}", ended.err);
+    let written = Scenario::parse("written.toml", &ended.out).expect("it is valid");
+    assert_eq!((written.seed, &written.settings), (7, &session(7, &[]).scenario().settings));
+    assert!(ended.err.contains("the link's commands are not part of its scenario"), "{}", ended.err);
 }
 
 #[test]

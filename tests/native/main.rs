@@ -12,6 +12,7 @@ mod chaos;
 mod depth;
 mod durability;
 mod experiment;
+mod export;
 mod layers;
 mod leaderless;
 mod ledger;

@@ -26,8 +26,11 @@ pub fn list(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     let target = host.output();
     if let Some(slug) = &arguments.slug {
         if let Some(link) = link::in_argument(host, slug)? {
-            target.write(&Input::from_link(link)?.scenario.to_toml())?;
-            host.note("this is only the link's scenario, without its seed and commands");
+            let input = Input::from_link(link)?;
+            target.write(&input.scenario.to_toml_with_seed(input.seed()))?;
+            if !input.commands().is_empty() {
+                host.note("the link's commands are not part of its scenario; Share in the lab saves the whole run");
+            }
             return Ok(ExitStatus::Success);
         }
         let Some(scenario) = Scenario::by_slug(slug) else {

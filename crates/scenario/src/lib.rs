@@ -277,24 +277,6 @@ impl Scenario {
         format!("{}.toml", self.slug)
     }
 
-    /// Its text as a file. Overrides can't be merged into the text, so they are listed in a header comment as `--set`
-    /// arguments.
-    #[must_use]
-    pub fn to_toml(&self) -> String {
-        let mut text = String::new();
-        if !self.overrides.is_empty() {
-            text.push_str("# The run overrode these settings:\n");
-        }
-        for one in &self.overrides {
-            let line = one.to_string().replace(['\r', '\n'], " ");
-            text.push_str("#   --set '");
-            text.push_str(&line);
-            text.push_str("'\n");
-        }
-        text.push_str(&self.source);
-        text
-    }
-
     /// Its short name in links and on the command line.
     #[must_use]
     pub fn slug(&self) -> &str {

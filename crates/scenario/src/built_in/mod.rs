@@ -250,13 +250,4 @@ mod tests {
             assert_eq!(read, **scenario, "{}", scenario.slug);
         }
     }
-
-    #[test]
-    fn overrides_are_listed_in_a_header_comment() {
-        let set = all()[0].set("protocol.acks", "none").unwrap();
-        let text = set.to_toml();
-        assert!(text.contains("#   --set 'protocol.acks=none'\n"), "{text}");
-        let read = Scenario::parse(&set.file_name(), &text).unwrap();
-        assert_eq!(read.settings, all()[0].settings, "it is a comment");
-    }
 }

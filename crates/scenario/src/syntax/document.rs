@@ -127,6 +127,13 @@ impl<'a> Document<'a> {
         self.root.get_ref()
     }
 
+    /// The outermost table, in a form that means the same without the text and the overrides that it came from.
+    pub(crate) fn into_root(self) -> DeTable<'a> {
+        let mut root = self.root.into_inner();
+        names::pin_zones(&mut root, &self.written_zones);
+        root
+    }
+
     /// The names that a scenario gives to its servers, zones and clients.
     pub(crate) fn names(&self) -> Result<Names, ScenarioError> {
         let mut names = names::read(self.root(), &self.written_zones).map_err(|problem| self.locate(problem))?;

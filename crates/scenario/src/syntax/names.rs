@@ -1,5 +1,7 @@
 //! Collects the names of servers, zones and clients. This comes first, because any other field may use them.
 
+use std::borrow::Cow;
+
 use replicarium_engine::notation::{Named, Names};
 use replicarium_engine::sim::{ClientId, SERVERS_LIMIT, ServerId, ZoneId};
 use toml::Spanned;
@@ -24,15 +26,37 @@ fn is_letter(zone: &str) -> bool {
     matches!(zone.as_bytes(), [b'A'..=b'Z'])
 }
 
+/// An override that only rearranges the zones, by name or by letter, keeps their names.
+fn kept_zone_names(zones: &[String], written_zones: &[String]) -> Option<Names> {
+    let is_rearranged = zones.iter().all(|zone| is_letter(zone) || written_zones.contains(zone));
+    zone_names(written_zones).ok().filter(|_| is_rearranged)
+}
+
+/// Writes rearranged zones as letters with `zone_names`, since their new order would give them other letters.
+pub(crate) fn pin_zones(root: &mut DeTable<'_>, written_zones: &[String]) {
+    let zones = zones(root);
+    let kept = kept_zone_names(&zones, written_zones).filter(|names| !names.is_empty() && zones != written_zones);
+    let Some(names) = kept else { return };
+    let Some(DeValue::Table(cluster)) = root.get_mut("cluster").map(Spanned::get_mut) else { return };
+    let key = |text: &str| Spanned::new(0..0, Cow::Owned(text.to_owned()));
+    let string = |text: &str| Spanned::new(0..0, DeValue::String(Cow::Owned(text.to_owned())));
+    let named =
+        || ('A'..='Z').zip(0..).filter_map(|(letter, zone)| Some((letter.to_string(), names.get(ZoneId(zone))?)));
+    if let Some(list) = cluster.get_mut("zones") {
+        let letter =
+            |zone: &String| named().find(|(_, name)| name == zone).map_or_else(|| zone.clone(), |(letter, _)| letter);
+        *list.get_mut() = DeValue::Array(zones.iter().map(|zone| string(&letter(zone))).collect());
+    }
+    let by_letter = cluster.entry(key("zone_names")).or_insert(Spanned::new(0..0, DeValue::Table(DeTable::new())));
+    if let DeValue::Table(by_letter) = by_letter.get_mut() {
+        by_letter.extend(named().map(|(letter, name)| (key(&letter), string(name))));
+    }
+}
+
 /// The names in a document. `written_zones` are its zones before any override.
 pub(crate) fn read(root: &DeTable<'_>, written_zones: &[String]) -> Result<Names, Problem> {
-    // An override that only rearranges the zones, by name or by letter, keeps their names.
     let zones = zones(root);
-    let is_rearranged = zones.iter().all(|zone| is_letter(zone) || written_zones.contains(zone));
-    let mut names = match zone_names(written_zones) {
-        Ok(names) if is_rearranged => names,
-        _ => zone_names(&zones)?,
-    };
+    let mut names = kept_zone_names(&zones, written_zones).map_or_else(|| zone_names(&zones), Ok)?;
     let by_letter = root.get("cluster").and_then(|cluster| cluster.get_ref().get("zone_names")?.get_ref().as_table());
     for (letter, name) in by_letter.into_iter().flatten() {
         let letter = letter.get_ref();

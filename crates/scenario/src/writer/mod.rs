@@ -3,5 +3,7 @@
 pub(crate) mod command;
 pub(crate) mod condition;
 pub(crate) mod describe;
+mod export;
 pub(crate) mod settings;
+mod tables;
 pub mod values;

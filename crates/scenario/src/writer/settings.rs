@@ -3,8 +3,7 @@
 use replicarium_engine::notation::Value;
 use replicarium_engine::replication::{Policy, ProtocolKind};
 use replicarium_systems::Configuration;
-use toml::de::{DeArray, DeTable, DeValue};
-use toml_writer::ToTomlKey as _;
+use toml::de::{DeTable, DeValue};
 
 use crate::Scenario;
 use crate::sections::tries::VARIATION;
@@ -12,9 +11,10 @@ use crate::syntax::deserializer;
 use crate::syntax::display::unquoted;
 use crate::syntax::document::{self, Document, Override};
 use crate::writer::command::toml_string;
+use crate::writer::tables::{has_tables, inline, section};
 
 /// The fields that don't affect a run, and those that are compared as a whole.
-const NOT_SETTINGS: [&str; 16] = [
+pub(super) const NOT_SETTINGS: [&str; 16] = [
     "version",
     "title",
     "teaches",
@@ -32,16 +32,6 @@ const NOT_SETTINGS: [&str; 16] = [
     "try",
     VARIATION,
 ];
-
-/// The fields that describe the servers and what they run, as opposed to what the clients do with them.
-const CLUSTER_FIELDS: [&str; 7] = ["system", "cluster", "network", "disk", "protocol", "policy", "backups"];
-
-/// TOML in two parts, because the top-level keys of a document come before all its tables.
-#[derive(Default)]
-struct DesignText {
-    keys: String,
-    tables: String,
-}
 
 impl Scenario {
     /// The settings in its text and its overrides, as keys such as `protocol.acks` with their values. The plan is not
@@ -70,52 +60,6 @@ impl Scenario {
         let placed = document::place(&self.source, &overrides);
         let document = Document::parse(&self.slug, &self.source, &overrides, &placed).ok()?;
         crate::system::configuration(document.root()).ok()?
-    }
-
-    /// Its cluster, settings, clients and initial files as TOML, with the overrides merged in. The text has no plan and
-    /// no story, and the number of coordinators is explicit, since its default depends on the plan.
-    #[must_use]
-    pub fn design_text(&self) -> String {
-        let DesignText { keys, tables } = self.design_fields(&|_| true);
-        keys + &tables
-    }
-
-    /// Like [`Self::design_text`], but with the servers, the settings and the backups of another scenario.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn design_text_with_cluster_of(&self, other: &Self) -> String {
-        let own = self.design_fields(&|key| !CLUSTER_FIELDS.contains(&key));
-        let cluster = other.design_fields(&|key| CLUSTER_FIELDS.contains(&key));
-        [own.keys, cluster.keys, own.tables, cluster.tables].concat()
-    }
-
-    fn design_fields(&self, is_wanted: &dyn Fn(&str) -> bool) -> DesignText {
-        let mut overrides = self.overrides_in_effect();
-        overrides
-            .push(Override { key: "cluster.coordinators".to_owned(), value: self.settings.coordinators.to_string() });
-        let placed = document::place(&self.source, &overrides);
-        let file = self.file_name();
-        let mut keys = String::new();
-        let mut tables = String::new();
-        // It has been parsed before, so this can't fail.
-        let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) else {
-            return DesignText::default();
-        };
-        for (key, value) in document.root() {
-            match (key.get_ref().as_ref(), value.get_ref()) {
-                (key, _) if !is_wanted(key) => {}
-                ("show", DeValue::Array(parts)) if parts.is_empty() => {}
-                (key @ "show", value) => keys.push_str(&assignment(key, value)),
-                (key, _) if NOT_SETTINGS.contains(&key) && key != "bad" => {}
-                (key, DeValue::Table(table)) => tables.push_str(&section(&format!("[{key}]"), table)),
-                (key, DeValue::Array(array)) if has_tables(array) => {
-                    let entries = array.iter().filter_map(|entry| entry.get_ref().as_table());
-                    tables.extend(entries.map(|table| section(&format!("[[{key}]]"), table)));
-                }
-                (key, value) => keys.push_str(&assignment(key, value)),
-            }
-        }
-        DesignText { keys, tables }
     }
 
     /// Its variations as TOML, for a scenario with another plan. `without` has the names that each omits from that plan.
@@ -211,38 +155,6 @@ pub fn without_entry(scenario: &Scenario, number: usize) -> Option<Override> {
     (kept.len() < entries.len()).then(|| Override { key: "at".to_owned(), value: format!("[{}]", kept.join(", ")) })
 }
 
-fn section(header: &str, table: &DeTable<'_>) -> String {
-    let mut entries: Vec<_> = table.iter().collect();
-    if header == "[system]" {
-        // Keep the order: if a setting is given under two of its names, the last one wins.
-        entries.sort_by_key(|(_, value)| value.span().start);
-    }
-    let lines = entries.into_iter().map(|(key, value)| assignment(key.get_ref(), value.get_ref()));
-    core::iter::once(format!("\n{header}\n")).chain(lines).collect()
-}
-
-fn assignment(key: &str, value: &DeValue<'_>) -> String {
-    format!("{} = {}\n", key.to_toml_key(), inline(value))
-}
-
-/// A value as one line of TOML.
-fn inline(value: &DeValue<'_>) -> String {
-    match value {
-        DeValue::String(text) => toml_string(text),
-        DeValue::Integer(number) => number.to_string(),
-        DeValue::Array(array) => {
-            format!("[{}]", array.iter().map(|entry| inline(entry.get_ref())).collect::<Vec<_>>().join(", "))
-        }
-        DeValue::Table(table) => {
-            let fields = table
-                .iter()
-                .map(|(key, value)| format!("{} = {}", key.get_ref().to_toml_key(), inline(value.get_ref())));
-            format!("{{ {} }}", fields.collect::<Vec<_>>().join(", "))
-        }
-        DeValue::Float(_) | DeValue::Boolean(_) | DeValue::Datetime(_) => unquoted(value),
-    }
-}
-
 /// A policy with one setting of a protocol changed. `None` if the value is invalid. The value is written as in a
 /// scenario, with or without quotes.
 #[must_use]
@@ -274,8 +186,4 @@ fn flatten(value: &DeValue<'_>, key: String, settings: &mut Vec<(String, String)
         }
         other => settings.push((key, unquoted(other))),
     }
-}
-
-fn has_tables(array: &DeArray<'_>) -> bool {
-    array.iter().any(|entry| matches!(entry.get_ref(), DeValue::Table(_)))
 }
