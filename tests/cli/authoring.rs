@@ -61,10 +61,13 @@ fn a_refused_command_has_its_reason_in_the_report_the_json_and_the_trace() {
 }
 
 #[test]
-fn a_run_and_a_sweep_say_when_chaos_drew_no_fault() {
+fn a_run_and_a_sweep_do_not_pass_if_chaos_drew_no_fault() {
     let text = "version = 2\nuntil = \"1 s\"\n[chaos]\ncrash = { per_minute = 0.01, lasts = \"1 s\" }\n";
-    assert!(replicarium_reading(&["run", "-"], text).out.contains("Chaos generated no faults with seed 61."));
-    assert_eq!(replicarium_reading(&["sweep", "-", "--seeds", "3", "--json"], text).json()["runsWithoutFaults"], 3);
+    let run = replicarium_reading(&["run", "-"], text);
+    assert!(run.out.contains("Chaos generated no faults with seed 61."));
+    let sweep = replicarium_reading(&["sweep", "-", "--seeds", "3", "--json"], text);
+    assert_eq!(sweep.json()["runsWithoutFaults"], 3);
+    assert_eq!([run.code, sweep.code], [Some(3); 2]);
     let busy = replicarium_reading(&["run", "-", "--json"], &text.replace("0.01", "300")).json();
     assert!(busy["chaosNotice"].is_null(), "{busy}");
 }

@@ -1,11 +1,11 @@
 //! `replicarium search`.
 
 use crate::shards::assert_merges;
-use crate::{replicarium, scratch};
+use crate::{replicarium, unused_scratch};
 
 #[test]
 fn a_find_exits_with_1_and_its_file_and_link_replay_the_loss() {
-    let path = scratch("found.toml");
+    let path = unused_scratch("found.toml");
     let file = path.to_str().expect("it is text");
     let ended = replicarium(&["search", "ack-none", "--schedules", "600", "--save", file]);
     assert_eq!(ended.code, Some(1), "{}", ended.err);
@@ -57,7 +57,7 @@ fn shards_merge_into_the_result_of_one_process() {
 #[test]
 fn the_stars_in_a_name_are_kept_in_a_saved_find() {
     let names = r#"cluster.names=["**a***"]"#;
-    let saved = scratch("stars.toml").display().to_string();
+    let saved = unused_scratch("stars.toml").display().to_string();
     let scenario = "version = 2\nfiles = [{ name = 'a.txt', text = 'x' }]\nprotocol = { acks = 'none' }\n";
     let search = ["search", "-", "--set", names, "--schedules", "200", "--no-remedy", "--save", &saved];
     assert_eq!(crate::replicarium_reading(&search, scenario).code, Some(1));
@@ -84,4 +84,17 @@ fn the_fewest_disks_are_stated_and_every_shard_tries_them_first() {
     assert_eq!(lost["counterexample"]["faults"], 3);
     assert_eq!(lost["coverage"]["fewestDisks"], 2);
     assert_eq!(lost["coverage"]["schedules"], 0);
+}
+
+#[test]
+fn a_find_after_a_refused_fault_passes_as_a_test() {
+    let scenario = "version = 2\nprotocol.acks = 'none'\nfiles = [{ name = 'a', text = 'one' }]\n\
+                    at = [{ time = '1 s', crash = 'S3' }, { time = '2 s', crash = 'S3' }]\n\
+                    expect = [{ count = 'stale reads', at_most = 0 }]\n";
+    assert_eq!(crate::replicarium_reading(&["run", "-"], scenario).code, Some(1));
+    let saved = unused_scratch("after-a-refusal.toml").display().to_string();
+    let search = ["search", "-", "--at", "3 s", "--goal", "lost-write", "--no-remedy", "--save", &saved];
+    assert_eq!(crate::replicarium_reading(&search, scenario).code, Some(1));
+    let run = replicarium(&["run", &saved]);
+    assert_eq!(run.code, Some(0), "{}", run.out);
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Scenario, Session};
+use replicarium::session::{Fulfilment, Scenario, Session};
 use replicarium::sim::Span;
 
 fn read(text: &str) -> Result<Scenario, String> {
@@ -107,6 +107,35 @@ mod every_field {
             (!shows_one).then(|| format!("{key}: {}", error.message))
         };
         assert_eq!(keys.iter().filter_map(without_example).collect::<Vec<_>>(), Vec::<String>::new());
+    }
+}
+
+#[test]
+fn a_refused_fault_fails_a_scenario_unless_it_is_random_or_expected() {
+    let failures = |rest: &str| {
+        let text = format!("version = 2\nuntil = '3 s'\n{rest}");
+        let mut session = Session::new(&Arc::new(Scenario::parse("own.toml", &text).unwrap()), 1);
+        session.advance(session.start() + Span::from_millis(3_000));
+        assert!(session.refused() > 0, "{text}");
+        let results = session.check_expectations().into_iter();
+        results.filter(|one| one.fulfilment == Fulfilment::Failed).map(|one| one.sentence).collect::<Vec<_>>()
+    };
+    let twice = "at = [{ time = '1 s', crash = 'S3' }, { time = '2 s', crash = 'S3' }]";
+    let holds = "expect = [{ count = 'stale reads', at_most = 0 }]";
+    let counts = "count = 'commands of the plan refused'";
+    for failing in [holds.to_owned(), format!("expect = [{{ time = '1.5 s', {counts}, at_most = 0 }}]")] {
+        let [sentence] = &failures(&format!("{twice}\n{failing}"))[..] else { panic!("{failing}") };
+        assert!(sentence.starts_with("At 2 s, the planned fault crash = \"S3\" was refused: S3 "), "{sentence}");
+    }
+    for passing in [
+        twice.to_owned(),
+        format!("{twice}\nexpect = [{{ {counts}, at_least = 1 }}]"),
+        format!("at = [{{ time = '1 s', restart = 'S3' }}]\n{holds}"),
+        format!(
+            "at = [{{ time = '0 s', kill = ['S1', 'S2', 'S3'] }}]\nchaos.crash = {{ per_minute = 200, lasts = '0.2 s' }}\n{holds}"
+        ),
+    ] {
+        assert_eq!(failures(&passing), Vec::<String>::new(), "{passing}");
     }
 }
 

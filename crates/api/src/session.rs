@@ -291,10 +291,10 @@ impl Session {
         self.read(|session| Ok(replicarium_report::figures_csv(session)))
     }
 
-    /// The scenario as TOML. Comments at the top list any overrides.
+    /// The scenario as TOML, with this run's settings and seed. The commands that you applied are not part of it.
     #[wasm_bindgen(js_name = scenarioToml)]
     pub fn scenario_toml(&self) -> Result<String, Error> {
-        self.read(|session| Ok(session.scenario().to_toml()))
+        self.read(|session| Ok(session.scenario_toml()))
     }
 
     /// The names that the scenario gives to its servers, zones and clients. Sentences use them and commands accept them,
@@ -328,7 +328,7 @@ impl Session {
         self.read(|session| to_js(&RecoveryReport::all(session)))
     }
 
-    /// The results of the scenario's expectations so far.
+    /// The results of the scenario's expectations so far. A failed one follows for each planned fault that was refused.
     #[wasm_bindgen(unchecked_return_type = "ExpectationReport[]")]
     pub fn expectations(&self) -> Result<JsValue, Error> {
         self.read(|session| to_js(&ExpectationReport::all(session)))

@@ -119,7 +119,8 @@ pub struct RunReport {
     violations: Vec<ViolationReport>,
     /// What failed, as sentences.
     pub failures: Vec<String>,
-    /// Whether it reached its end with no failed expectation or step, and no violated invariant.
+    /// Whether it reached its end with no failed expectation or step, and no violated invariant. If the scenario has
+    /// chaos, that must have generated a fault by the scenario's end.
     passed: bool,
 }
 
@@ -133,6 +134,9 @@ impl RunReport {
         let failed = expectations.iter().filter(|expectation| expectation.has_failed());
         let violated = violations.iter().map(|violation| format!("{}: {}", violation.invariant, violation.sentence));
         let failures: Vec<String> = failed.map(|expectation| expectation.sentence.clone()).chain(violated).collect();
+        let ran = session.now().since(session.start());
+        let chaos_notice = session.chaos_notice(ran);
+        let has_tested_nothing = chaos_notice.is_some() && ran >= scenario.until;
         Self {
             scenario: scenario.slug().to_owned(),
             title: scenario.title().to_owned(),
@@ -140,7 +144,7 @@ impl RunReport {
             seed: session.seed(),
             start: session.start(),
             now_ms: milliseconds(session.now()),
-            ran_ms: span_milliseconds(session.now().since(session.start())),
+            ran_ms: span_milliseconds(ran),
             asked_ms: span_milliseconds(asked),
             interrupted: end == RunEnd::Interrupted,
             full: if let RunEnd::Full(full) = end { Some(full.to_string()) } else { None },
@@ -149,7 +153,7 @@ impl RunReport {
             skipped_commands: Vec::new(),
             engine_notice: None,
             refusals: session.refusals().iter().map(|event| EventReport::new(session, event)).collect(),
-            chaos_notice: session.chaos_notice(session.now().since(session.start())),
+            chaos_notice,
             opening_notice: session.opening_notice(),
             trace_hash: session.trace_hash(),
             names: NameReport::all(&session.names()),
@@ -162,7 +166,7 @@ impl RunReport {
             metrics: MetricsReport::new(session),
             service_metrics: ServiceMetricsReport::all(session),
             consistency: ConsistencySummary::new(session),
-            passed: end == RunEnd::Complete && failures.is_empty(),
+            passed: end == RunEnd::Complete && failures.is_empty() && !has_tested_nothing,
             failures,
             expectations,
             steps: Vec::new(),
@@ -191,10 +195,12 @@ impl RunReport {
             ExitStatus::Interrupted
         } else if self.passed {
             ExitStatus::Success
-        } else if self.full.is_some() && self.failures.is_empty() {
+        } else if !self.failures.is_empty() {
+            ExitStatus::Failure
+        } else if self.full.is_some() {
             ExitStatus::Full
         } else {
-            ExitStatus::Failure
+            ExitStatus::Undecided
         }
     }
 }

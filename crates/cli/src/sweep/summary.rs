@@ -165,6 +165,8 @@ impl<'a> SweepReport<'a> {
             ExitStatus::Failure
         } else if !self.full.is_empty() {
             ExitStatus::Full
+        } else if self.runs_without_faults == self.seeds {
+            ExitStatus::Undecided
         } else {
             ExitStatus::Success
         }

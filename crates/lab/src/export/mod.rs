@@ -62,7 +62,7 @@ impl Exporter {
                 self.slice(out);
             }
             Export::Figures => save(&format!("{slug}-figures.csv"), &report::figures_csv(session), out),
-            Export::Scenario => save(&format!("{slug}.toml"), &session.scenario().to_toml(), out),
+            Export::Scenario => save(&format!("{slug}.toml"), &session.scenario_toml(), out),
             Export::Svg | Export::Png => save_picture(format, source, out),
         }
     }

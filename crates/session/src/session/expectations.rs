@@ -47,12 +47,16 @@ pub struct ExpectationResult {
 impl Session {
     /// Checks the scenario's expectations and returns the results in their order. Expectations after the current time
     /// are open, even if that part of the run has been recorded.
+    ///
+    /// A failed result follows for each planned fault that was refused, unless an expectation counts the refusals.
     #[must_use]
     pub fn check_expectations(&self) -> Vec<ExpectationResult> {
-        self.judge(&self.scenario().expectations)
+        let mut results = self.judge(&self.scenario().expectations);
+        results.extend(self.refused_faults());
+        results
     }
 
-    /// Like [`Self::check_expectations`], but for the given expectations.
+    /// Checks the given expectations, and returns one result for each.
     #[must_use]
     pub fn judge(&self, expectations: &[Expectation]) -> Vec<ExpectationResult> {
         let mut order: Vec<(usize, &Expectation)> = expectations.iter().enumerate().collect();

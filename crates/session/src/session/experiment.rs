@@ -13,7 +13,17 @@ impl Session {
     #[doc(hidden)]
     #[must_use]
     pub fn command_history(&self) -> Vec<TimedCommand> {
-        let all = self.plan[..self.planned].iter().chain(self.live_chaos.given()).chain(&self.commands[..self.given]);
+        self.commands_with(self.plan[..self.planned].iter())
+    }
+
+    /// Like [`Self::command_history`], without the planned commands that were refused.
+    pub(crate) fn accepted_commands(&self) -> Vec<TimedCommand> {
+        let is_accepted = |index: &usize| self.refused.binary_search_by_key(index, |refusal| refusal.index).is_err();
+        self.commands_with((0..self.planned).filter(is_accepted).map(|index| &self.plan[index]))
+    }
+
+    fn commands_with<'a>(&'a self, planned: impl Iterator<Item = &'a TimedCommand>) -> Vec<TimedCommand> {
+        let all = planned.chain(self.live_chaos.given()).chain(&self.commands[..self.given]);
         let is_plain = |timed: &&TimedCommand| {
             !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos | Command::EndPlan)
         };

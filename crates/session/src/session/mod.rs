@@ -67,6 +67,7 @@ pub use visit::Visit;
 use self::events::Events;
 use self::live_chaos::LiveChaos;
 use self::observer::Observer;
+use self::plan::Refusal;
 use self::recording::Recording;
 use self::saved::{Saved, SavedWorlds};
 
@@ -131,8 +132,8 @@ pub struct Session {
     pub(crate) plan: Arc<[TimedCommand]>,
     /// The number of planned commands that have been applied or refused.
     pub(crate) planned: usize,
-    /// The number of planned commands that were refused.
-    refused: usize,
+    /// The planned commands that were refused. Saved worlds share the list.
+    refused: Arc<Vec<Refusal>>,
     /// Whether [`Command::EndPlan`] has been applied.
     has_plan_ended: bool,
     /// The random faults that the user started.
@@ -179,7 +180,7 @@ impl Session {
             seed,
             plan: Arc::from(plan),
             planned: 0,
-            refused: 0,
+            refused: Arc::default(),
             has_plan_ended: false,
             live_chaos: LiveChaos::default(),
             commands: Vec::new(),
@@ -202,6 +203,12 @@ impl Session {
     #[must_use]
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
+    }
+
+    /// The text of a scenario file with this run's settings and seed. The recorded commands are not part of it.
+    #[must_use]
+    pub fn scenario_toml(&self) -> String {
+        self.scenario.to_toml_with_seed(self.seed)
     }
 
     /// How the scenario is shown to a reader.
@@ -244,7 +251,7 @@ impl Session {
     /// The number of planned commands that were refused. For example, a server that is down can't crash.
     #[must_use]
     pub fn refused(&self) -> usize {
-        self.refused
+        self.refused.len()
     }
 
     /// The recorded commands, including those after the current time.
@@ -348,7 +355,7 @@ impl Session {
         self.events.go_to(saved.events);
         self.given = saved.commands;
         self.planned = saved.planned;
-        self.refused = saved.refused;
+        self.refused = Arc::clone(&saved.refused);
         self.has_plan_ended = saved.has_plan_ended;
         self.live_chaos = saved.live_chaos.clone();
     }
@@ -373,8 +380,10 @@ impl Session {
                     if carried_out == Err(CommandError::TooManyBytes) {
                         self.world.run_out_of_room();
                     }
+                    if let Err(reason) = carried_out {
+                        Arc::make_mut(&mut self.refused).push(Refusal { index: self.planned, reason });
+                    }
                     self.planned += 1;
-                    self.refused += usize::from(carried_out.is_err());
                 }
                 CommandSource::Chaos => self.live_chaos.after_chaos_command(carried_out.is_ok()),
                 CommandSource::Person => {
@@ -449,7 +458,7 @@ impl Session {
             events: self.events().len(),
             commands: self.given,
             planned: self.planned,
-            refused: self.refused,
+            refused: Arc::clone(&self.refused),
             has_plan_ended: self.has_plan_ended,
             live_chaos: self.live_chaos.clone(),
         }

@@ -11,6 +11,7 @@ use replicarium_engine::world::World;
 
 use super::live_chaos::LiveChaos;
 use super::observer::Observer;
+use super::plan::Refusal;
 
 /// The initial spacing of saved worlds, in events or in time, whichever comes first. It bounds how much a seek has to
 /// replay.
@@ -35,7 +36,7 @@ pub(super) struct Saved {
     pub events: usize,
     pub commands: usize,
     pub planned: usize,
-    pub refused: usize,
+    pub refused: Arc<Vec<Refusal>>,
     pub has_plan_ended: bool,
     pub live_chaos: LiveChaos,
 }

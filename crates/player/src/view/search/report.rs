@@ -28,6 +28,6 @@ pub(crate) fn draw(Report { steps, summary, coverage, confirmation, scenario }: 
 fn save(scenario: &Arc<Scenario>) -> Callback<MouseEvent> {
     let scenario = Arc::clone(scenario);
     Callback::from(move |_| {
-        let _ = download(&scenario.file_name(), Blob::new_with_options(&*scenario.source, Some("application/toml")));
+        let _ = download(&scenario.file_name(), Blob::new_with_options(&*scenario.to_toml(), Some("application/toml")));
     })
 }

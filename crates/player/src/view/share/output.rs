@@ -96,8 +96,10 @@ impl Component for Output {
                 let Some(Ok(export)) = &self.result else { return false };
                 let scenario = export.session.scenario();
                 let name = scenario.file_name();
-                self.status = match download(&name, Blob::new_with_options(&*scenario.source, Some("application/toml")))
-                {
+                self.status = match download(
+                    &name,
+                    Blob::new_with_options(&*export.session.scenario_toml(), Some("application/toml")),
+                ) {
                     Some(()) => format!("Saved {name}."),
                     None => format!("The browser can't save {name}."),
                 };

@@ -105,7 +105,7 @@ impl Counterexample {
             story::fitted(&why, TEXT_LIMIT_CHARACTERS)
         );
         let tail = expectation(failure.goal, &target.name) + &story::tables(session, &steps, session.now(), &why);
-        let scenario = script::of_run(session, session.now().since(session.start()), &head, &tail)?;
+        let scenario = script::test_scenario(session, &head, &tail)?;
         let goal = failure.goal;
         let file = target.name.clone();
         let faults = trial.faults;

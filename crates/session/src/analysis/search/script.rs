@@ -36,6 +36,11 @@ pub(super) fn of_run(session: &Session, until: Span, head: &str, tail: &str) -> 
     write(session, session.command_history(), until, head, tail)
 }
 
+/// The run up to now as a scenario whose `tail` has expectations, which a refused fault would fail.
+pub(super) fn test_scenario(session: &Session, head: &str, tail: &str) -> Result<Arc<Scenario>, SearchError> {
+    write(session, session.accepted_commands(), session.now().since(session.start()), head, tail)
+}
+
 fn write(
     session: &Session,
     plan: Vec<TimedCommand>,
