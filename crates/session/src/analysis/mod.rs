@@ -24,6 +24,8 @@ pub use compare::{
     Comparison, Contender, Contrast, Favours, FirstDifference, Happening, Judgement, Landmark, Measure, Mood,
     OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
 };
+#[doc(hidden)]
+pub use experiment::settling::time_to_settle;
 pub use remedy::{RemedyChange, SettingValue};
 pub use search::{
     Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure,

@@ -39,6 +39,13 @@ pub(crate) fn settling_limit(world: &World) -> Span {
     scrub_every.map_or(limit, |every| limit.min(times(every, SCRUBS_LIMIT))).min(WAIT_LIMIT).max(SETTLING_LIMIT)
 }
 
+/// How long to let a world run so that it has reacted to a fault.
+#[doc(hidden)]
+#[must_use]
+pub fn time_to_settle(world: &World) -> Span {
+    settling_time(world).min(settling_limit(world))
+}
+
 fn times(span: Span, factor: u64) -> Span {
     Span::from_micros(span.as_micros().saturating_mul(factor))
 }
