@@ -33,14 +33,16 @@ impl Comments {
         comments
     }
 
-    /// Drops the comments of a list's entry, and renumbers those of the later entries.
-    pub fn remove_entry(&mut self, list: &str, removed: usize) {
+    /// Moves the comments of a list's entries to their new numbers. An entry without one loses its comments.
+    pub fn renumber(&mut self, list: &str, new_number: impl Fn(usize) -> Option<usize>) {
         let prefix = format!("{list}[");
         for (path, lines) in core::mem::take(&mut self.0) {
             let entry = path.strip_prefix(&prefix).and_then(|rest| rest.split_once(']'));
             let path = match entry.map(|(number, rest)| (number.parse::<usize>(), rest)) {
-                Some((Ok(number), _)) if number == removed => continue,
-                Some((Ok(number), rest)) if number > removed => format!("{prefix}{}]{rest}", number - 1),
+                Some((Ok(number), rest)) => {
+                    let Some(number) = new_number(number) else { continue };
+                    format!("{prefix}{number}]{rest}")
+                }
                 _ => path,
             };
             self.0.insert(path, lines);

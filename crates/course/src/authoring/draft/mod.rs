@@ -190,8 +190,18 @@ impl Manuscript {
         self.set(&format!("{path}[{next}]"), entry);
     }
 
-    /// Removes a field or a list entry. A list that becomes empty is removed too.
+    /// Inserts an entry at the start of a list, creating the list if needed.
+    pub fn push_front(&mut self, path: &str, entry: Field) {
+        let entries = core::iter::once(entry).chain(self.entries(path).iter().cloned()).collect();
+        self.set(path, Field::List(entries));
+        self.comments.renumber(path, |number| Some(number + 1));
+    }
+
+    /// Removes a field or a list entry. A list or a named table that becomes empty is removed too.
     pub fn remove(&mut self, path: &str) {
+        if self.get(path).is_none() {
+            return;
+        }
         let (outer, last) = match path.rsplit_once(['.', '[']) {
             Some((outer, last)) => (outer, last),
             None => ("", path),
@@ -199,12 +209,17 @@ impl Manuscript {
         let is_entry = path.ends_with(']');
         let place = if outer.is_empty() { &mut self.root } else { self.get_or_create(outer) };
         match place {
-            Field::Table(fields) => fields.retain(|(key, _)| key != last),
+            Field::Table(fields) => {
+                fields.retain(|(key, _)| key != last);
+                if fields.is_empty() && !outer.ends_with(']') {
+                    self.remove(outer);
+                }
+            }
             Field::List(entries) if is_entry => {
                 let number: usize = last.trim_end_matches(']').parse().unwrap_or_default();
                 if (1..=entries.len()).contains(&number) {
                     entries.remove(number - 1);
-                    self.comments.remove_entry(outer, number);
+                    self.comments.renumber(outer, |old| (old != number).then(|| old - usize::from(old > number)));
                 }
                 if self.entries(outer).is_empty() {
                     self.remove(outer);
@@ -265,6 +280,16 @@ mod tests {
             assert_eq!(manuscript.text(), expected);
         }
         assert_eq!(Manuscript::read("a.toml", expected).unwrap().text(), expected);
+    }
+
+    #[test]
+    fn a_new_first_entry_takes_no_comment_and_a_cleared_table_disappears() {
+        let source = "# mine\n[[solution]]\ntitle = 'A'\n[limits]\nfaults = 1";
+        let mut manuscript = Manuscript::read("a.toml", source).unwrap();
+        manuscript.push_front("solution", Field::table([("title", Field::text("B"))]));
+        manuscript.remove("limits.faults");
+        manuscript.remove("teacher.beliefs");
+        assert_eq!(manuscript.text(), "[[solution]]\ntitle = \"B\"\n\n# mine\n[[solution]]\ntitle = \"A\"\n");
     }
 
     #[test]
