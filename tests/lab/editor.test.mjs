@@ -54,7 +54,12 @@ test("a teacher follows the editor's steps to a link, and a learner solves the e
   await waitForAnalysis(lab);
   await lab.click("check");
   await lab.expect("findings", "data-standing", "well");
+  await lab.click("kind-build", "kind-break", "allow-kill", "save-copy");
+  await lab.expectText("copy-status", "kill is locked");
+  await lab.press("Control+z");
+  await lab.click("editor-fresh");
   await lab.page.reload();
+  await lab.click("undo");
   assert.equal(await lab.value("edit-title"), "Take the draft with it");
   const full = await lab.download("save-exercise");
   assert.equal(full.name, "take-the-draft-with-solutions.toml");
@@ -72,14 +77,16 @@ test("a teacher follows the editor's steps to a link, and a learner solves the e
   assert.equal(await lab.attribute("test-link", "href"), link);
   const [, ...gradeArguments] = (await lab.text("grade-command")).replace("FOLDER", "submitted").split(" ");
   await lab.assertAccessible();
-  await chooseFile(lab, full.name, full.text, "editor-open");
-  await lab.expectText("editor-told", "Opened");
-  assert.equal(await lab.value("edit-name"), "take-the-draft");
   await lab.click("preview");
   await lab.expect("exercise", "data-step", "work");
   await lab.assertAccessible();
   await lab.click("course-map");
-  await lab.find("editor");
+  assert.equal(await lab.value("learner-link"), link);
+  await lab.click("allow-kill");
+  await lab.expectText("link-refusal", "kill is locked");
+  await chooseFile(lab, full.name, full.text, "editor-open");
+  await lab.expectText("editor-told", "Opened");
+  assert.equal(await lab.value("edit-name"), "take-the-draft");
 
   await lab.goTo("#/course");
   await openCourse(lab, name, text);
@@ -99,6 +106,23 @@ test("a teacher follows the editor's steps to a link, and a learner solves the e
   const submission = await lab.download("submission");
   assert.match(replicarium(["lint", name], { [name]: full.text }), /no problems/);
   assert.match(replicarium(gradeArguments, { [name]: text, submitted: submission.text }), /passed/);
+}));
+
+test("a copy that the teacher adds in the lab is the solution of a build challenge", () => withLab(DESKTOP, "#/editor", async (lab) => {
+  await lab.click("kind-build", "to-playground", "more-copies-draft.txt");
+  await lab.setSpeed("1×");
+  await lab.click("play");
+  await lab.runFor(300);
+  await killByKey(lab, "S1");
+  await lab.click("to-editor", "take-run");
+  await waitForAnalysis(lab);
+  await lab.click("fact-0");
+  assert.match(await lab.text("edit-criterion-1--at"), /kill = "S1"/);
+  await lab.assertAccessible();
+  await lab.click("preview", "hand-in");
+  await lab.expect("grade", "data-passed", "false");
+  await lab.click("aside-end", "more-draft.txt", "hand-in");
+  await lab.expect("grade", "data-passed", "true");
 }));
 
 test("an exercise is written on a phone by keyboard", () => withLab(PHONE, "#/editor", async (lab) => {

@@ -1,13 +1,14 @@
 //! The commands and settings that the learner may use, and their limits.
 
 use replicarium_course::{Field, Kind};
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::fields::{Form, change};
+use super::edit::Edit;
+use super::fields::Form;
+use super::state::Message;
 
 /// The commands that exercises usually allow. A file may name any other.
-const COMMANDS: [&str; 18] = [
+const COMMANDS: [&str; 19] = [
     "write",
     "read",
     "delete",
@@ -26,10 +27,11 @@ const COMMANDS: [&str; 18] = [
     "zone_return",
     "promote",
     "add_server",
+    "set_copies",
 ];
 
 pub(super) fn draw(form: &Form<'_>) -> Html {
-    let is_built = form.editor.draft.kind() == Kind::Build;
+    let is_built = form.editor.draft().kind() == Kind::Build;
     html! {
         <section key="allowed" class="editor-part" aria-labelledby="sheet-allowed">
             <h2 key="head" id="sheet-allowed">{ "What learners can do" }</h2>
@@ -65,21 +67,7 @@ fn commands(form: &Form<'_>) -> Vec<String> {
 fn chip(form: &Form<'_>, name: &str) -> Html {
     let is_on = form.manuscript().entries("allow.commands").iter().any(|one| one.said() == name);
     let shown = name.replace('_', " ");
-    let onchange = {
-        let name = name.to_owned();
-        form.link.callback(move |event: Event| {
-            let is_on = event.target_unchecked_into::<HtmlInputElement>().checked();
-            let name = name.clone();
-            change(move |manuscript| {
-                let mut names = manuscript.entries("allow.commands").to_vec();
-                names.retain(|one| one.said() != name);
-                if is_on {
-                    names.push(Field::Text(name));
-                }
-                manuscript.set("allow.commands", Field::List(names));
-            })
-        })
-    };
+    let onchange = form.on::<Event>(Message::Edit(Edit::ToggleCommand(name.to_owned())));
     html! {
         <label key={name.to_owned()} class={classes!("allow-one", is_on.then_some("on"))}>
             <input type="checkbox" checked={is_on} data-testid={format!("allow-{name}")} {onchange} />{ shown }

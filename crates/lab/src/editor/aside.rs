@@ -1,22 +1,27 @@
-//! The sidebar with actions on the whole draft: check, preview, save and open.
+//! The sidebar with actions on the whole draft: undo, check, preview, save and open.
 
+use replicarium_player::view::run_controls::UndoStep;
 use yew::prelude::*;
 
 use super::fields::{Form, id_of, sentence};
-use super::{Message, PREVIEW, place};
+use super::state::Message;
+use super::{PREVIEW, place};
 use crate::browser::{dom, files};
 
-pub(super) fn draw(form: &Form<'_>) -> Html {
+pub(super) fn draw(form: &Form<'_>, on_chosen: &Callback<Vec<web_sys::File>>) -> Html {
     let editor = form.editor;
     let title = form.manuscript().said("title").trim();
-    let chosen = files::chosen(&form.link.callback(Message::Chosen));
+    let chosen = files::chosen(on_chosen);
+    let step_button =
+        |step: UndoStep| step.button(None, editor.history.can(step).then(|| form.on(Message::Step(step))));
     html! {
         <aside key="aside" class="whole" aria-label="The whole exercise">
             <h2 key="title">{ if title.is_empty() { "Your exercise" } else { title } }</h2>
+            <div key="history" class="whole-history">{ step_button(UndoStep::Undo) }{ step_button(UndoStep::Redo) }</div>
             <div key="ways" class="whole-ways">
-                { form.button("Check", "check", "next", || Message::Check) }
+                { form.button("Check", "check", "next", Message::Check) }
                 <a key="preview" class="button" href={format!("#{PREVIEW}")} data-testid="preview">{ "Try it as a learner" }</a>
-                { form.button("Save with solutions", "save-exercise", "", || Message::Download) }
+                { form.button("Save with solutions", "save-exercise", "", Message::SaveWithSolutions) }
             </div>
             <div key="told" role="status" data-testid="editor-told">
                 if let Some(status) = &editor.status {
@@ -32,10 +37,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
             <div key="others" class="others">
                 <label key="open" class="button">{ "Open a file…" }
                     <input class="hidden" type="file" data-testid="editor-open" onchange={chosen} /></label>
-                { form.button("Start over", "editor-fresh", "", || Message::Fresh) }
-                if editor.before.is_some() {
-                    { form.button("Restore the previous draft", "editor-restore", "", || Message::Restore) }
-                }
+                { form.button("Start over", "editor-fresh", "", Message::StartOver) }
             </div>
         </aside>
     }
@@ -45,7 +47,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
 fn findings(form: &Form<'_>) -> Html {
     let editor = form.editor;
     if !editor.is_checked {
-        let does = if editor.draft.kind().is_of_questions() {
+        let does = if editor.draft().kind().is_of_questions() {
             "The check works out the correct answers for several variants and reports anything missing."
         } else {
             "The check runs your solution and the wrong attempts and reports anything missing."
@@ -57,12 +59,14 @@ fn findings(form: &Form<'_>) -> Html {
         (field.clone(), message)
     });
     // Lint would report the placeholders of missing fields a second time.
-    let lint = if editor.reading.faults.is_empty() { editor.lint.as_ref() } else { None };
-    let complaints = lint.into_iter().flat_map(|lint| &lint.complaints);
+    let found = editor.findings.as_ref().filter(|_| editor.reading.faults.is_empty());
+    let refusal = found.and_then(|found| found.refusal.as_ref());
+    let complaints = found.into_iter().flat_map(|found| &found.lint.complaints);
     let all: Vec<(String, String)> = faults
+        .chain(refusal.map(|refusal| (place::LEARNER_COPY.to_owned(), refusal.to_string())))
         .chain(complaints.map(|one| (place::field(form.manuscript(), &one.part), sentence(&one.message))))
         .collect();
-    let is_clean = all.is_empty() && editor.work.is_none() && editor.lint.is_some();
+    let is_clean = all.is_empty() && found.is_some();
     let summary = if is_clean { "well" } else { "open" };
     html! {
         <div key="findings" class="to-dos" tabindex="-1" data-testid="findings" data-standing={summary} data-old={editor.is_changed.to_string()}>

@@ -1,14 +1,12 @@
 //! The grading criteria, chosen from the facts of the run.
 
-use replicarium_course::{Fact, Field, Manuscript};
+use replicarium_course::Field;
 use yew::prelude::*;
 
+use super::edit::{Edit, Requirement};
 use super::facts::conditions;
-use super::fields::{Form, change, sentence};
-use super::{Message, facts};
-
-/// The most facts that are offered as buttons.
-const OFFERED: usize = 6;
+use super::fields::{Form, id_of, sentence};
+use super::state::Message;
 
 /// The properties that an audit can require: the format's keyword and a title.
 const AUDITED: [(&str, &str); 4] = [
@@ -35,26 +33,15 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
     }
 }
 
-/// A button for each fact that is true only because of the teacher's actions.
+/// A button for each suggested criterion.
 fn offered(form: &Form<'_>) -> Html {
-    if !form.editor.draft.has_run() {
+    if !form.editor.draft().has_run() {
         return html! { <p key="offered" class="quiet-note">{ "Import a run first. You can then choose from the conditions that are true in it." }</p> };
     }
-    let asked: Vec<String> = (1..=form.manuscript().entries("criterion").len())
-        .flat_map(|number| form.manuscript().entries(&format!("criterion[{number}].expect")))
-        .map(facts::says)
-        .collect();
-    let is_new = |fact: &&Fact| fact.is_so && !fact.is_so_anyway && !asked.contains(&fact.condition.says());
-    let rows = form.editor.known.facts.iter().filter(is_new).take(OFFERED).enumerate().map(|(index, fact)| {
-        let says = fact.condition.says();
-        let title = title_of(&says);
-        let entry = Field::entry(&fact.condition.text());
-        let label = title.clone();
-        let onclick = form.link.callback(move |_: MouseEvent| {
-            let title = title.clone();
-            let entry = entry.clone();
-            change(move |manuscript| add(manuscript, &title, ("expect", Field::List(entry.into_iter().collect()))))
-        });
+    let rows = form.editor.suggestions().into_iter().enumerate().map(|(index, condition)| {
+        let says = condition.says();
+        let label = title_of(&says);
+        let onclick = form.on::<MouseEvent>(add(&label, Requirement::Condition(Some(condition.clone()))));
         html! { <li key={says.clone()}><button type="button" class="fact" data-testid={format!("fact-{index}")} {onclick}><span aria-hidden="true">{ "+" }</span>{ label }</button></li> }
     });
     let rows: Vec<Html> = rows.collect();
@@ -62,16 +49,14 @@ fn offered(form: &Form<'_>) -> Html {
         <div key="offered" class="offered">
             <h3 key="head">{ "True only because of your actions" }</h3>
             if rows.is_empty() {
-                <p key="none" class="quiet-note">{ if form.editor.work.is_some() { "Running the simulation…" } else { "No more suggestions. Everything that is true in your run is already required, or would be true anyway." } }</p>
+                <p key="none" class="quiet-note">{ if form.editor.is_working() { "Running the simulation…" } else { "No more suggestions. Every lasting effect of your actions is already required." } }</p>
             } else {
                 <ul key="rows">{ for rows }</ul>
             }
             <div key="ways" class="button-row">
-                { form.button("Something else…", "criterion-add", "", || change(|manuscript| add(manuscript, "", ("expect", Field::List(Vec::new()))))) }
-                { form.button("All guarantees hold", "criterion-invariants", "", || change(|manuscript| {
-                    add(manuscript, "The cluster breaks none of its guarantees", ("invariants", Field::Plain("true".to_owned())));
-                })) }
-                { form.button("Try every single fault", "audit-run", "", || Message::Audit) }
+                { form.button("Something else…", "criterion-add", "", add("", Requirement::Condition(None))) }
+                { form.button("All guarantees hold", "criterion-invariants", "", add("The cluster breaks none of its guarantees", Requirement::Invariants)) }
+                { form.button("Try every single fault", "audit-run", "", Message::Audit) }
             </div>
         </div>
     }
@@ -84,14 +69,7 @@ fn audited(form: &Form<'_>) -> Html {
     }
     let rows = form.editor.kept.iter().filter_map(|(word, harm)| {
         let title = AUDITED.iter().find(|(known, _)| known == word).map(|(_, title)| *title)?;
-        let word = (*word).to_owned();
-        let onclick = form.link.callback(move |_: MouseEvent| {
-            let audit = Field::table([
-                ("keeps", Field::List(vec![Field::text(&word)])),
-                ("faults", Field::Plain("1".to_owned())),
-            ]);
-            change(move |manuscript| add(manuscript, title, ("audit", audit)))
-        });
+        let onclick = form.on::<MouseEvent>(add(title, Requirement::Audit(word)));
         let found = harm.as_ref().map_or_else(|| "True in your run.".to_owned(), |harm| format!("False in your run: {harm}"));
         Some(html! {
             <li key={title}><button type="button" class="fact" {onclick}><span aria-hidden="true">{ "+" }</span><span>{ title }<small>{ found }</small></span></button></li>
@@ -122,6 +100,7 @@ fn criterion(form: &Form<'_>, number: usize) -> Html {
             if manuscript.get(&own("tolerates")).is_some() {
                 <p key="tolerates" class="quiet-note">{ format!("Met when the design tolerates the failure of any {} of its {}.", manuscript.said(&own("tolerates.any")), manuscript.said(&own("tolerates.of"))) }</p>
             }
+            { commands(form, &own("at")) }
             { already(form, &own("already")) }
             { form.line(&own("because"), "Feedback when it is not met", "Hint at the reason without giving away the solution.") }
             <div key="row" class="beside">
@@ -137,18 +116,26 @@ fn criterion(form: &Form<'_>, number: usize) -> Html {
     }
 }
 
+/// The commands that the grader adds to each attempt.
+fn commands(form: &Form<'_>, path: &str) -> Html {
+    let commands = form.manuscript().entries(path);
+    html! {
+        if !commands.is_empty() {
+            <div key="commands" class="blank" data-testid={id_of(path)}>
+                <span>{ "The grader adds these actions to each attempt" }</span>
+                <ul class="conditions">{ for commands.iter().enumerate().map(|(index, command)| html! {
+                    <li key={index}><code key="text">{ command.between_braces() }</code>{ form.remover("Remove this action", &format!("{path}[{}]", index + 1)) }</li>
+                }) }</ul>
+            </div>
+        }
+    }
+}
+
 /// The checkbox for a criterion that holds even if nothing is done, and so only counts together with the others.
 fn already(form: &Form<'_>, path: &str) -> Html {
     let checked = form.manuscript().said(path) == "true";
-    let path = path.to_owned();
-    let id = super::fields::id_of(&path);
-    let onchange =
-        form.link.callback(move |_: Event| {
-            let path = path.clone();
-            change(move |manuscript| {
-                if checked { manuscript.remove(&path) } else { manuscript.set(&path, Field::Plain("true".to_owned())) }
-            })
-        });
+    let id = id_of(path);
+    let onchange = form.on::<Event>(Message::Edit(Edit::Toggle(path.to_owned())));
     html! {
         <label key="already" class="already">
             <input key="box" {id} type="checkbox" {checked} {onchange} />
@@ -157,14 +144,8 @@ fn already(form: &Form<'_>, path: &str) -> Html {
     }
 }
 
-/// Adds a criterion, copying the examiner's commands from the first one.
-fn add(manuscript: &mut Manuscript, title: &str, (key, judged): (&str, Field)) {
-    let id = free_id(manuscript, title);
-    let examined = manuscript.get("criterion[1].at").cloned();
-    let mut entry =
-        vec![("id".to_owned(), Field::Text(id)), ("title".to_owned(), Field::text(title)), (key.to_owned(), judged)];
-    entry.extend(examined.map(|commands| ("at".to_owned(), commands)));
-    manuscript.push("criterion", Field::Table(entry));
+fn add(title: &str, requirement: Requirement) -> Message {
+    Message::Edit(Edit::AddCriterion { title: title.to_owned(), requirement })
 }
 
 /// Turns a condition's description into a title. A leading file name is not capitalized.
@@ -173,33 +154,12 @@ fn title_of(says: &str) -> String {
     if begins_with_name { says.to_owned() } else { sentence(says).trim_end_matches('.').to_owned() }
 }
 
-/// Derives a unique criterion ID from a title.
-fn free_id(manuscript: &Manuscript, title: &str) -> String {
-    let plain = |letter: char| if letter.is_ascii_alphanumeric() { letter.to_ascii_lowercase() } else { ' ' };
-    let plain: String = title.chars().map(plain).collect();
-    let words: Vec<&str> = plain.split_whitespace().take(4).collect();
-    let base: String =
-        if words.is_empty() { "criterion".to_owned() } else { words.join("-").chars().take(32).collect() };
-    let is_taken =
-        |id: &str| manuscript.entries("criterion").iter().any(|one| one.get("id").is_some_and(|own| own.said() == id));
-    let numbered = (2..).map(|number| format!("{base}-{number}"));
-    core::iter::once(base.clone()).chain(numbered).find(|id| !is_taken(id)).unwrap_or(base)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn each_criterion_gets_a_unique_id_and_the_examiners_commands() {
-        let mut manuscript = Manuscript::new([]);
-        let safe = || ("expect", Field::List(Field::entry("verdict = \"safe\"").into_iter().collect()));
-        add(&mut manuscript, "notes.txt is safe, at last", safe());
-        manuscript.set("criterion[1].at", Field::List(vec![Field::text("x")]));
-        add(&mut manuscript, "notes.txt is safe, at last", safe());
-        assert_eq!(manuscript.said("criterion[1].id"), "notes-txt-is-safe");
-        assert_eq!(manuscript.said("criterion[2].id"), "notes-txt-is-safe-2");
-        assert_eq!(manuscript.said("criterion[2].at[1]"), "x");
+    fn a_title_is_capitalized_unless_it_begins_with_a_file_name() {
         assert_eq!(title_of("the epoch is 2"), "The epoch is 2");
         assert_eq!(title_of("notes.txt is safe"), "notes.txt is safe");
     }

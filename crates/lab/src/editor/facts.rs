@@ -5,15 +5,19 @@ use replicarium_scenario::Condition;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use super::fields::{Form, change, id_of};
+use super::edit::Edit;
+use super::fields::{Form, id_of};
+use super::state::Message;
+use super::work::Known;
 
 /// A heading, and the filter for its facts.
-type FactGroup = (&'static str, fn(&Fact) -> bool);
+type FactGroup = (&'static str, fn(&Known, &Fact) -> bool);
 
-const GROUPS: [FactGroup; 3] = [
-    ("True only because of your actions", |fact| fact.is_so && !fact.is_so_anyway),
-    ("Always true", |fact| fact.is_so && fact.is_so_anyway),
-    ("False in your run", |fact| !fact.is_so),
+const GROUPS: [FactGroup; 4] = [
+    ("True only because of your actions", |known, fact| fact.is_so && !fact.is_so_anyway && !known.is_transient(fact)),
+    ("Always true", |known, fact| fact.is_so && fact.is_so_anyway && !known.is_transient(fact)),
+    ("True at the end of the run, but not for long", Known::is_transient),
+    ("False in your run", |_, fact| !fact.is_so),
 ];
 
 /// The conditions of a criterion or an answer, and a list to choose another one from.
@@ -27,13 +31,14 @@ pub(super) fn conditions(form: &Form<'_>, path: &str, label: &str) -> Html {
     let chosen = {
         let path = path.to_owned();
         let facts = form.editor.known.facts.clone();
-        form.link.batch_callback(move |event: Event| {
+        let send = form.send.clone();
+        Callback::from(move |event: Event| {
             let field: HtmlSelectElement = event.target_unchecked_into();
             let fact = field.value().parse().ok().and_then(|index: usize| facts.get(index)).cloned();
             field.set_value("");
-            let path = path.clone();
-            let entry = Field::entry(&fact?.condition.text())?;
-            Some(change(move |manuscript| manuscript.push(&path, entry)))
+            if let Some(fact) = fact {
+                send.emit(Message::Edit(Edit::AddCondition(path.clone(), fact.condition)));
+            }
         })
     };
     let id = id_of(path);
@@ -45,7 +50,7 @@ pub(super) fn conditions(form: &Form<'_>, path: &str, label: &str) -> Html {
                 <option value="" selected=true>{ "Choose a condition…" }</option>
                 { for GROUPS.iter().map(|(title, is_in)| html! {
                     <optgroup key={*title} label={*title}>
-                        { for form.editor.known.facts.iter().enumerate().filter(|(_, fact)| is_in(fact)).map(|(index, fact)| html! {
+                        { for form.editor.known.facts.iter().enumerate().filter(|(_, fact)| is_in(&form.editor.known, fact)).map(|(index, fact)| html! {
                             <option key={index} value={index.to_string()}>{ fact.condition.says() }</option>
                         }) }
                     </optgroup>
@@ -59,7 +64,7 @@ pub(super) fn conditions(form: &Form<'_>, path: &str, label: &str) -> Html {
 }
 
 /// Describes a condition in words, or returns its source text if it can't be parsed.
-pub(super) fn says(entry: &Field) -> String {
+fn says(entry: &Field) -> String {
     let written = entry.between_braces();
     let time = entry.get("time").map_or_default(|time| format!(", at {}", time.said()));
     let mut bare = entry.clone();

@@ -1,29 +1,18 @@
 //! The editor's form controls. Each edits one field of the file and shows that field's error.
 
-use replicarium_course::{Field, Manuscript};
+use replicarium_course::Manuscript;
 use replicarium_stage::style::Icon;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
-use yew::html::Scope;
 use yew::prelude::*;
 
-use super::{Editor, Message, Props};
+use super::edit::{Edit, Input};
+use super::reading::takes_text;
+use super::state::{EditorState, Message};
 
 /// The context for drawing any part of the editor.
 pub(super) struct Form<'a> {
-    pub(super) editor: &'a Editor,
-    pub(super) link: &'a Scope<Editor>,
-    pub(super) props: &'a Props,
-}
-
-/// Wraps an edit in a message.
-pub(super) fn change(change: impl FnOnce(&mut Manuscript) + 'static) -> Message {
-    Message::Change(Box::new(change))
-}
-
-/// Whether a text field is omitted from the file when empty.
-fn is_optional(path: &str) -> bool {
-    let name = path.rsplit('.').next().unwrap_or(path);
-    path != "allow.because" && ["because", "belief", "see", "time", "speed", "challenge"].contains(&name)
+    pub(super) editor: &'a EditorState,
+    pub(super) send: &'a Callback<Message>,
 }
 
 /// The id of a field's element.
@@ -34,56 +23,48 @@ pub(super) fn id_of(path: &str) -> String {
 
 impl Form<'_> {
     pub(super) fn manuscript(&self) -> &Manuscript {
-        &self.editor.draft.manuscript
+        &self.editor.draft().manuscript
     }
 
-    pub(super) fn button(
-        &self,
-        label: &str,
-        test: &str,
-        class: &'static str,
-        make: impl Fn() -> Message + 'static,
-    ) -> Html {
-        let onclick = self.link.callback(move |_: MouseEvent| make());
+    /// The handler of a control that always sends the same message.
+    pub(super) fn on<E: 'static>(&self, message: Message) -> Callback<E> {
+        self.send.reform(move |_| message.clone())
+    }
+
+    /// The handler of an `<input>`.
+    pub(super) fn on_input(&self, input: Input) -> Callback<InputEvent> {
+        self.send.reform(move |event: InputEvent| {
+            Message::Edit(Edit::Type(input.clone(), event.target_unchecked_into::<HtmlInputElement>().value()))
+        })
+    }
+
+    pub(super) fn button(&self, label: &str, test: &str, class: &'static str, message: Message) -> Html {
+        let onclick = self.on::<MouseEvent>(message);
         html! { <button key={test.to_owned()} type="button" {class} data-testid={test.to_owned()} {onclick}>{ label }</button> }
     }
 
     /// A button that removes a field or an entry.
     pub(super) fn remover(&self, label: &str, path: &str) -> Html {
         let test = format!("{}-remove", id_of(path));
-        let path = path.to_owned();
-        let onclick = self.link.callback(move |_: MouseEvent| {
-            let path = path.clone();
-            change(move |manuscript| manuscript.remove(&path))
-        });
+        let onclick = self.on::<MouseEvent>(Message::Edit(Edit::Remove(path.to_owned())));
         html! { <button key="remove" type="button" class="is-icon is-quiet" aria-label={label.to_owned()} title={label.to_owned()} data-testid={test} {onclick}>{ Icon::X.draw() }</button> }
     }
 
     /// A single-line text field.
     pub(super) fn line(&self, path: &str, label: &str, says: &str) -> Html {
-        self.input(path, label, says, "text", Field::Text)
+        self.input(path, label, says, Input::Line(path.to_owned()))
     }
 
     /// A number field, omitted from the file when empty.
     pub(super) fn number(&self, path: &str, label: &str, says: &str) -> Html {
-        self.input(path, label, says, "number", Field::Plain)
+        self.input(path, label, says, Input::Number(path.to_owned()))
     }
 
-    fn input(&self, path: &str, label: &str, says: &str, kind: &'static str, make: fn(String) -> Field) -> Html {
+    fn input(&self, path: &str, label: &str, says: &str, input: Input) -> Html {
         let id = id_of(path);
-        let value = self.manuscript().said(path).to_owned();
-        let oninput = {
-            let path = path.to_owned();
-            self.link.callback(move |event: InputEvent| {
-                let path = path.clone();
-                let text = event.target_unchecked_into::<HtmlInputElement>().value();
-                let is_removable = kind == "number" || is_optional(&path);
-                change(move |manuscript| match text.trim() {
-                    "" if is_removable => manuscript.remove(&path),
-                    _ => manuscript.set(&path, make(text)),
-                })
-            })
-        };
+        let kind = if matches!(input, Input::Number(_)) { "number" } else { "text" };
+        let value = input.text(self.editor.draft());
+        let oninput = self.on_input(input);
         let is_wrong = self.fault(path).is_some();
         html! {
             <div key={path.to_owned()} class={classes!("blank", (kind == "number").then_some("short"))}>
@@ -97,38 +78,19 @@ impl Form<'_> {
 
     /// A multi-line text field.
     pub(super) fn area(&self, path: &str, label: &str, says: &str, rows: u32) -> Html {
-        let value = self.manuscript().said(path).to_owned();
-        let path_of = path.to_owned();
-        self.lines(path, label, says, rows, value, move |manuscript, text| manuscript.set(&path_of, Field::Text(text)))
+        self.lines(path, label, says, rows, Input::Area(path.to_owned()))
     }
 
     /// A list of texts, one per line.
     pub(super) fn list(&self, path: &str, label: &str, says: &str, rows: u32) -> Html {
-        let entries: Vec<&str> = self.manuscript().entries(path).iter().map(Field::said).collect();
-        let path_of = path.to_owned();
-        self.lines(path, label, says, rows, entries.join("\n"), move |manuscript, text| {
-            if text.is_empty() {
-                manuscript.remove(&path_of);
-            } else {
-                manuscript.set(&path_of, Field::List(text.split('\n').map(Field::text).collect()));
-            }
-        })
+        self.lines(path, label, says, rows, Input::List(path.to_owned()))
     }
 
-    fn lines(
-        &self,
-        path: &str,
-        label: &str,
-        says: &str,
-        rows: u32,
-        value: String,
-        set: impl Fn(&mut Manuscript, String) + Clone + 'static,
-    ) -> Html {
+    fn lines(&self, path: &str, label: &str, says: &str, rows: u32, input: Input) -> Html {
         let id = id_of(path);
-        let oninput = self.link.callback(move |event: InputEvent| {
-            let set = set.clone();
-            let text = event.target_unchecked_into::<HtmlTextAreaElement>().value();
-            change(move |manuscript| set(manuscript, text))
+        let value = input.text(self.editor.draft());
+        let oninput = self.send.reform(move |event: InputEvent| {
+            Message::Edit(Edit::Type(input.clone(), event.target_unchecked_into::<HtmlTextAreaElement>().value()))
         });
         let is_wrong = self.fault(path).is_some();
         html! {
@@ -158,14 +120,14 @@ impl Form<'_> {
         let is_empty = self.manuscript().said(path).trim().is_empty();
         match (is_empty, self.editor.is_checked) {
             (true, false) => None,
-            (true, true) if self.editor.draft.takes_text(path) => Some("Not written yet.".to_owned()),
+            (true, true) if takes_text(self.manuscript(), path) => Some("Not written yet.".to_owned()),
             _ => Some(sentence(message)),
         }
     }
 
     /// The last check's findings for a part, such as `solution 1`.
     pub(super) fn findings(&self, part: &str) -> Html {
-        let complaints = self.editor.lint.iter().flat_map(|lint| &lint.complaints);
+        let complaints = self.editor.findings.iter().flat_map(|findings| &findings.lint.complaints);
         let found: Vec<Html> = complaints
             .filter(|complaint| complaint.part == part)
             .enumerate()

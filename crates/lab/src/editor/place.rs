@@ -2,6 +2,9 @@
 
 use replicarium_course::Manuscript;
 
+/// Stands for a field in a finding about the learners' copy.
+pub(super) const LEARNER_COPY: &str = "copy";
+
 /// The field that a lint location refers to: `question vanished` is the question with the ID `vanished`.
 pub(super) fn field(manuscript: &Manuscript, part: &str) -> String {
     let Some((list, id)) = part.split_once(' ') else { return part.to_owned() };
@@ -27,6 +30,7 @@ pub(super) fn named(field: &str) -> String {
         return "The exercise".to_owned();
     }
     match field {
+        LEARNER_COPY => return "The learners’ copy".to_owned(),
         "summary" => return "One-line summary".to_owned(),
         "text" => return "Task description".to_owned(),
         _ => {}

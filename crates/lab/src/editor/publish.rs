@@ -4,9 +4,11 @@ use replicarium_course::short_name;
 use web_sys::{HtmlInputElement, Url};
 use yew::prelude::*;
 
-use super::Message;
 use super::draft::FULL_FILE_ENDING;
-use super::fields::Form;
+use super::edit::Input;
+use super::fields::{Form, id_of};
+use super::place::LEARNER_COPY;
+use super::state::{CopyStatus, Message};
 use crate::browser::dom;
 
 /// The hosts that only the teacher's own computer can reach.
@@ -14,38 +16,40 @@ const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "[::1]"];
 
 pub(super) fn draw(form: &Form<'_>) -> Html {
     let editor = form.editor;
-    let file = editor.draft.copy_file();
-    let address = editor.uploaded_to.trim();
+    let file = editor.draft().copy_file();
+    let address = editor.draft().uploaded_to.trim();
     let fault = fault(address, &file).filter(|_| !address.is_empty());
-    let oninput = form
-        .link
-        .callback(|event: InputEvent| Message::UploadedTo(event.target_unchecked_into::<HtmlInputElement>().value()));
+    let oninput = form.on_input(Input::UploadedTo);
+    let link = match &editor.copy {
+        _ if address.is_empty() || fault.is_some() => None,
+        CopyStatus::Ready(copy) => link(address, copy.file()),
+        CopyStatus::Refused(refusal) => {
+            Some(html! { <p class="field-error" data-testid="link-refusal">{ refusal.to_string() }</p> })
+        }
+        CopyStatus::Unchecked | CopyStatus::Checking(_) => None,
+    };
     html! {
         <section key="publish" class="editor-part" aria-labelledby="sheet-publish">
             <h2 id="sheet-publish">{ "Give it to learners" }</h2>
-            <ol class="publish-steps">
+            <ol class="publish-steps" id={id_of(LEARNER_COPY)} tabindex="-1">
                 <li>
                     <p>{ "Save the learners’ copy. It leaves out your solutions, wrong attempts and notes. Hints and explanations stay in it, and a learner who opens the file can read them." }</p>
-                    { form.button("Save the learners’ copy", "save-copy", "", || Message::DownloadCopy) }
-                    <p role="status" class={if editor.copy.as_ref().is_some_and(|notice| notice.is_error) { "field-error" } else { "quiet-note" }} data-testid="copy-status">
-                        { editor.copy.as_ref().map(|notice| notice.text.clone()) }
+                    { form.button("Save the learners’ copy", "save-copy", "", Message::SaveCopy) }
+                    <p role="status" class={if editor.copy_notice.as_ref().is_some_and(|notice| notice.is_error) { "field-error" } else { "quiet-note" }} data-testid="copy-status">
+                        { editor.copy_notice.as_ref().map(|notice| notice.text.clone()) }
                     </p>
                 </li>
                 <li>
                     <p>{ "Upload " }<code>{ &file }</code>{ " to a web server, and keep its name. A server other than this site’s must allow cross-origin requests (CORS)." }</p>
                     <div class="blank">
                         <label for="uploaded-to">{ "Address of the uploaded file" }</label>
-                        <input id="uploaded-to" data-testid="uploaded-to" type="url" value={editor.uploaded_to.clone()} {oninput}
+                        <input id="uploaded-to" data-testid="uploaded-to" type="url" value={editor.draft().uploaded_to.clone()} {oninput}
                             placeholder={format!("https://example.org/{file}")} aria-invalid={fault.is_some().then_some("true")} aria-describedby="uploaded-to-fault" />
                         <small id="uploaded-to-fault" class="field-error" data-testid="uploaded-to-fault">{ fault.clone() }</small>
                     </div>
                 </li>
                 <li>
-                    if address.is_empty() || fault.is_some() {
-                        <p>{ "Your link appears here." }</p>
-                    } else {
-                        { link(address, &file) }
-                    }
+                    { link.unwrap_or_else(|| html! { <p>{ "Your link appears here." }</p> }) }
                 </li>
                 <li>
                     <p>{ "Put the learners’ submissions in a folder, and grade them with " }<code data-testid="grade-command">{ format!("replicarium grade {file} FOLDER") }</code>{ "." }</p>

@@ -1,14 +1,15 @@
 //! The questions about the run, and the conditions under which each answer is correct.
 
-use replicarium_course::{Field, Kind, Manuscript};
+use replicarium_course::Kind;
 use yew::prelude::*;
 
-use super::draft::question as blank;
+use super::edit::Edit;
 use super::facts::conditions;
-use super::fields::{Form, change};
+use super::fields::Form;
+use super::state::Message;
 
 pub(super) fn draw(form: &Form<'_>) -> Html {
-    let is_lesson = form.editor.draft.kind() == Kind::Lesson;
+    let is_lesson = form.editor.draft().kind() == Kind::Lesson;
     let list = if is_lesson { "happened" } else { "question" };
     let count = form.manuscript().entries(list).len();
     html! {
@@ -27,10 +28,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                 let title = if is_lesson { format!("Follow-up question {number}") } else { format!("Question {number}") };
                 question(form, &format!("{list}[{number}]"), &title, count > 1)
             }) }</div>
-            { form.button("Add a question", "question-add", "", move || change(move |manuscript| {
-                let id = format!("{list}-{}", manuscript.entries(list).len() + 1);
-                manuscript.push(list, blank(&id));
-            })) }
+            { form.button("Add a question", "question-add", "", Message::Edit(Edit::AddQuestion(list))) }
         </section>
     }
 }
@@ -51,10 +49,7 @@ fn question(form: &Form<'_>, path: &str, title: &str, is_removable: bool) -> Htm
             }
             <ol key="answers" class="answers">{ for (1..=count).map(|number| answer(form, &format!("{answers}[{number}]"), &id, count > 2)) }</ol>
             if count > 0 {
-                { form.button("Add an answer", &format!("{}-add", super::fields::id_of(&answers)), "", move || {
-                    let answers = answers.clone();
-                    change(move |manuscript| add_answer(manuscript, &answers))
-                }) }
+                { form.button("Add an answer", &format!("{}-add", super::fields::id_of(&answers)), "", Message::Edit(Edit::AddAnswer(answers.clone()))) }
             }
             if let Some(fault) = form.fault(path) {
                 <p key="fault" class="field-error">{ fault }</p>
@@ -86,12 +81,4 @@ fn answer(form: &Form<'_>, path: &str, question: &str, is_removable: bool) -> Ht
             { form.line(&own("see"), "Deciding moment", "The page jumps to this time. For example, 345 ms.") }
         </li>
     }
-}
-
-fn add_answer(manuscript: &mut Manuscript, answers: &str) {
-    let entries = manuscript.entries(answers);
-    let is_free = |id: &String| !entries.iter().any(|one| one.get("id").is_some_and(|own| own.said() == id));
-    let id = ('a'..='z').map(String::from).find(is_free).unwrap_or_else(|| "z".to_owned());
-    let entry = Field::table([("id", Field::Text(id)), ("text", Field::text("")), ("because", Field::text(""))]);
-    manuscript.push(answers, entry);
 }

@@ -1,12 +1,12 @@
 //! The exercise's kind, and the run imported from the playground.
 
-use replicarium_course::{Field, Kind};
+use replicarium_course::Kind;
 use replicarium_session::command_label;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::Message;
-use super::fields::{Form, change};
+use super::edit::Input;
+use super::fields::Form;
+use super::state::Message;
 use crate::act::Act;
 use crate::act::course::CourseAct;
 
@@ -16,21 +16,21 @@ const SHOWN: usize = 8;
 /// The kinds of exercise, and the role of the teacher's run in each.
 const KINDS: [(Kind, &str, &str); 5] = [
     (Kind::Break, "Break it", "Your run is the solution. Learners have to cause the same outcome."),
-    (Kind::Build, "Build it", "Your settings are the solution. Learners’ designs have to survive your faults."),
+    (Kind::Build, "Build it", "Your design is the solution. Learners’ designs have to survive your faults."),
     (Kind::Diagnose, "Diagnose it", "Learners watch your run and work out what caused the damage."),
     (Kind::Order, "Order it", "Learners watch your run and predict what comes next."),
     (Kind::Lesson, "Lesson", "Learners predict, watch, explain what happened and then read why."),
 ];
 
-pub(super) fn draw(form: &Form<'_>) -> Html {
-    let chosen = form.editor.draft.kind();
+pub(super) fn draw(form: &Form<'_>, act: &Callback<Act>) -> Html {
+    let chosen = form.editor.draft().kind();
     html! {
         <section key="run" class="editor-part" aria-labelledby="sheet-run">
             <h2 key="head" id="sheet-run">{ "The run" }</h2>
             <fieldset key="kinds" class="roles">
                 <legend key="legend">{ "Type of exercise" }</legend>
                 { for KINDS.into_iter().map(|(kind, title, says)| {
-                    let onchange = form.link.callback(move |_: Event| Message::Kind(kind));
+                    let onchange = form.on::<Event>(Message::Kind(kind));
                     html! {
                         <label key={title} class={classes!("answer", (kind == chosen).then_some("picked"))}>
                             <input key="radio" type="radio" name="kind" checked={kind == chosen} data-testid={format!("kind-{}", kind.word())} {onchange} />
@@ -39,8 +39,8 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                     }
                 }) }
             </fieldset>
-            { current_run(form) }
-            if form.editor.draft.has_run() {
+            { current_run(form, act) }
+            if form.editor.draft().has_run() {
                 <div key="taken" class="beside">
                     { until(form) }
                     { form.number("seed", "Seed", "Used for the first variant.") }
@@ -56,11 +56,9 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
 }
 
 /// The playground's current run, with the button that imports it.
-fn current_run(form: &Form<'_>) -> Html {
-    let lab_run = &form.props.lab_run;
-    let act = form.props.act.clone();
-    let leave = Callback::from(move |_: MouseEvent| act.emit(Act::Course(CourseAct::Leave)));
-    let is_taken = form.editor.taken.as_ref() == Some(lab_run);
+fn current_run(form: &Form<'_>, act: &Callback<Act>) -> Html {
+    let lab_run = &form.editor.lab_run;
+    let leave = act.reform(|_: MouseEvent| Act::Course(CourseAct::Leave));
     let settings = lab_run.scenario.overrides.iter().map(|one| format!("{} = {}", one.key, one.value));
     let commands = &lab_run.commands;
     html! {
@@ -77,14 +75,14 @@ fn current_run(form: &Form<'_>) -> Html {
             </ol>
             if commands.is_empty() && lab_run.scenario.overrides.is_empty() {
                 <p key="nothing">{ "You haven’t done anything in this run yet. Go to the lab, set up a situation, and press “Back to the editor” there." }</p>
-            } else if commands.is_empty() && form.editor.draft.kind() == Kind::Break {
+            } else if commands.is_empty() && form.editor.draft().kind() == Kind::Break {
                 <p key="nothing">{ "This run has no actions of yours, so it gives no solution. Go to the lab and cause the failure yourself, for example with a server’s Kill button. A variation’s actions belong to the scenario." }</p>
             }
             <div key="ways" class="button-row">
-                if is_taken {
+                if form.editor.has_imported {
                     <span key="taken" class="taken">{ "✓ Imported" }</span>
                 } else {
-                    { form.button("Import this run", "take-run", if form.editor.draft.has_run() { "" } else { "next" }, || Message::Take) }
+                    { form.button("Import this run", "take-run", if form.editor.draft().has_run() { "" } else { "next" }, Message::Import) }
                 }
                 <button key="leave" type="button" data-testid="to-playground" onclick={leave}>{ "Go to the lab" }</button>
             </div>
@@ -94,15 +92,8 @@ fn current_run(form: &Form<'_>) -> Html {
 
 /// The duration field, which edits the scenario's `until` override.
 fn until(form: &Form<'_>) -> Html {
-    let settings = form.manuscript().entries("scenario.set");
-    let own = settings.iter().enumerate().find_map(|(index, one)| Some((index, one.said().strip_prefix("until = ")?)));
-    let Some((index, value)) = own else { return Html::default() };
-    let value = value.to_owned();
-    let oninput = form.link.callback(move |event: InputEvent| {
-        let text = event.target_unchecked_into::<HtmlInputElement>().value();
-        let path = format!("scenario.set[{}]", index + 1);
-        change(move |manuscript| manuscript.set(&path, Field::Text(format!("until = {text}"))))
-    });
+    let value = Input::Duration.text(form.editor.draft());
+    let oninput = form.on_input(Input::Duration);
     html! {
         <div key="until" class="blank short">
             <label key="label" for="edit-until">{ "Duration" }</label>

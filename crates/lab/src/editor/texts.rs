@@ -1,15 +1,14 @@
 //! The texts for learners and the notes for other teachers.
 
 use replicarium_course::Kind;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::Message;
+use super::edit::Input;
 use super::fields::Form;
 use crate::markdown::markdown;
 
 pub(super) fn draw(form: &Form<'_>) -> Html {
-    let is_lesson = form.editor.draft.kind() == Kind::Lesson;
+    let is_lesson = form.editor.draft().kind() == Kind::Lesson;
     let text = form.manuscript().said("text");
     html! {
         <section key="texts" class="editor-part" aria-labelledby="sheet-texts">
@@ -44,10 +43,8 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
 
 /// The field for the short name, which is also the file's name.
 fn name(form: &Form<'_>) -> Html {
-    let oninput = form
-        .link
-        .callback(|event: InputEvent| Message::Name(event.target_unchecked_into::<HtmlInputElement>().value()));
-    let name = &form.editor.draft.name;
+    let oninput = form.on_input(Input::Name);
+    let name = &form.editor.draft().name;
     let says = if replicarium_course::is_id(name) {
         "Used in links and submissions."
     } else {

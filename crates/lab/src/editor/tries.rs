@@ -3,12 +3,12 @@
 use replicarium_course::Field;
 use yew::prelude::*;
 
-use super::Message;
 use super::fields::Form;
+use super::state::Message;
 
 pub(super) fn draw(form: &Form<'_>) -> Html {
     let count = |list: &str| form.manuscript().entries(list).len();
-    let is_ready = form.editor.draft.has_run() && count("criterion") > 0;
+    let is_ready = form.editor.draft().has_run() && count("criterion") > 0;
     html! {
         <section key="tries" class="editor-part" aria-labelledby="sheet-tries">
             <h2 key="head" id="sheet-tries">{ "Solution and wrong attempts" }</h2>
@@ -24,7 +24,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                         <p key="says" class="quiet-note">{ "The simulator searches for attempts that are close to your solution but fail. It also tries your current run in the lab." }</p>
                     } else {
                         <ul key="rows">{ for form.editor.near.iter().enumerate().map(|(index, (trial, misses))| {
-                            let onclick = form.link.callback(move |_: MouseEvent| Message::AddWrong(index));
+                            let onclick = form.on::<MouseEvent>(Message::AddWrong(index));
                             html! {
                                 <li key={trial.title.clone()}><button type="button" class="fact" data-testid={format!("near-{index}")} {onclick}>
                                     <span aria-hidden="true">{ "+" }</span><span>{ &trial.title }<small>{ format!("fails “{}”", titles(form, misses)) }</small></span>
@@ -32,7 +32,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                             }
                         }) }</ul>
                     }
-                    { form.button("Find wrong attempts", "near-run", "", || Message::Near) }
+                    { form.button("Find wrong attempts", "near-run", "", Message::Near) }
                 </div>
             }
         </section>

@@ -5,19 +5,32 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use replicarium_course::{
-    Attempt, Exercise, Fact, Grading, Lint, Linting, Right, Running, Secret, Submission, Trial, kept, near,
+    Attempt, Exercise, Fact, Grading, Lint, Linting, Right, Running, Secret, Submission, Trial, hold, kept, near,
 };
-use replicarium_scenario::{Scenario, TimedCommand};
-use replicarium_session::analysis::Audit;
+use replicarium_engine::sim::{Span, Time};
+use replicarium_scenario::{Condition, Scenario, TimedCommand};
+use replicarium_session::Session;
+use replicarium_session::analysis::{Audit, time_to_settle};
+
+/// How far a run advances in one step.
+const SLICE: Span = Span::from_millis(200);
 
 /// The results of running a draft.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Known {
     pub(super) facts: Vec<Fact>,
+    /// The conditions that hold at the end of the run, but not once the cluster has had more time to settle.
+    transient: Vec<Condition>,
     /// Whether each answer is correct, by question ID and answer ID.
     pub(super) right: BTreeMap<(String, String), bool>,
     /// The commands that were refused, and why the run stopped early if it did.
     pub(super) notes: Vec<String>,
+}
+
+impl Known {
+    pub(super) fn is_transient(&self, fact: &Fact) -> bool {
+        self.transient.contains(&fact.condition)
+    }
 }
 
 /// For each audited property, a single fault that breaks it, if there is one.
@@ -43,6 +56,7 @@ pub(super) struct Work {
 
 enum Job {
     Run(Box<Runs>),
+    Settle(Box<Settling>),
     Audit { exercise: Box<Exercise>, running: Option<Box<Running>>, audit: Option<Box<Audit>> },
     Lint(Option<Box<Linting>>),
     Near { exercise: Box<Exercise>, tries: Vec<Trial>, grading: Option<Box<Grading>>, found: Vec<Tried> },
@@ -57,7 +71,7 @@ struct Runs {
 }
 
 impl Runs {
-    fn step(&mut self) -> Option<Known> {
+    fn step(&mut self) -> Option<Settling> {
         if self.running.step() {
             return None;
         }
@@ -67,7 +81,33 @@ impl Runs {
         }
         let done = self.done.take()?;
         let baseline = core::mem::replace(&mut self.running, with_nothing(&self.exercise)).finish();
-        Some(known(&self.exercise, &done, &baseline))
+        let known = known(&self.exercise, &done, &baseline);
+        let until = done.session.now() + time_to_settle(done.session.world());
+        Some(Settling { known, session: done.session, until })
+    }
+}
+
+/// Continues the run beyond its end, to find the facts that don't last.
+struct Settling {
+    known: Known,
+    session: Session,
+    until: Time,
+}
+
+impl Settling {
+    fn step(&mut self) -> Option<Known> {
+        let session = &mut self.session;
+        if session.now() < self.until && session.check_room().is_ok() {
+            session.advance(self.until.min(session.now() + SLICE));
+            return None;
+        }
+        let mut known = core::mem::take(&mut self.known);
+        let true_facts = known.facts.iter().filter(|fact| fact.is_so);
+        let conditions: Vec<Condition> = true_facts.map(|fact| fact.condition.clone()).collect();
+        let lasting = hold(session, &conditions);
+        let judged = conditions.into_iter().zip(lasting);
+        known.transient = judged.filter(|(_, lasts)| !lasts).map(|(condition, _)| condition).collect();
+        Some(known)
     }
 }
 
@@ -111,6 +151,10 @@ impl Work {
         Self::new(Job::Near { exercise: Box::new(exercise), tries, grading: None, found: Vec::new() })
     }
 
+    pub(super) fn is_lint(&self) -> bool {
+        matches!(self.job, Job::Lint(_))
+    }
+
     fn new(job: Job) -> Self {
         Self { job, progress: None }
     }
@@ -118,7 +162,11 @@ impl Work {
     /// Does one step; returns the result once the job is done.
     pub(super) fn step(&mut self) -> Option<Found> {
         match &mut self.job {
-            Job::Run(runs) => runs.step().map(Found::Known),
+            Job::Run(runs) => {
+                self.job = Job::Settle(Box::new(runs.step()?));
+                None
+            }
+            Job::Settle(settling) => settling.step().map(Found::Known),
             Job::Audit { exercise, running, audit } => {
                 if let Some(one) = running {
                     if !one.step() {
@@ -204,5 +252,5 @@ fn known(exercise: &Exercise, done: &Attempt, baseline: &Attempt) -> Known {
         }
     }
     let notes = done.refused.iter().cloned().chain(done.full.map(|full| format!("The run can’t continue: {full}.")));
-    Known { facts: Fact::all(&done.session, &baseline.session), right, notes: notes.collect() }
+    Known { facts: Fact::all(&done.session, &baseline.session), transient: Vec::new(), right, notes: notes.collect() }
 }

@@ -2,10 +2,8 @@
 
 use replicarium_course::Exercise;
 use replicarium_course::progress::Standing;
-use replicarium_engine::sim::Time;
 use replicarium_player::parts::Part;
 use replicarium_player::related::Related;
-use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_stage::history;
 use yew::prelude::*;
@@ -65,7 +63,7 @@ impl CourseMode {
                 { assignment::form(course.progress.student(), act) }
             } else if course.shows_editor {
                 if let Some(draw) = EDITOR.get() {
-                    { draw(editor::Props { lab_run: lab_run(session), known: known(course), act: act.clone() }) }
+                    { draw(editor::Props { lab_run: LabRun::new(session), known: known(course), act: act.clone() }) }
                 } else {
                     { wait_for(&EDITOR, act) }
                 }
@@ -188,18 +186,4 @@ fn revised(standing: &Standing, exercise: &Exercise) -> Option<Html> {
 /// The IDs of the course's exercises, which links may refer to.
 fn known(course: &CourseState) -> Vec<String> {
     course.map.iter().flat_map(|map| &map.entries).map(|entry| entry.id.clone()).collect()
-}
-
-/// The current run, as input for the editor.
-fn lab_run(session: &Session) -> LabRun {
-    let start = session.start();
-    let commands = session.commands().iter().filter(|timed| timed.at <= session.now());
-    LabRun {
-        scenario: session.scenario().clone(),
-        seed: session.seed(),
-        commands: commands
-            .map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(start.min(timed.at)), ..timed.clone() })
-            .collect(),
-        now: session.now().since(start.min(session.now())),
-    }
 }

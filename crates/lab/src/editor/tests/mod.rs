@@ -1,0 +1,5 @@
+//! Presses the editor's controls without a browser.
+
+mod cases;
+mod random;
+mod teacher;
