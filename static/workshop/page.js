@@ -13,7 +13,6 @@ import { currentLink, show } from "./stage.js";
 
 /** How long after the last key the code is checked. */
 const PAUSE_MS = 700;
-const EARLIER_KEPT = 10;
 
 const ladder = /** @type {HTMLSelectElement} */ (byId("exercise"));
 const replacements = /** @type {HTMLSelectElement} */ (byId("replace"));
@@ -167,7 +166,7 @@ function replaceCode(source) {
   const [old, { earlier }] = [editor.text, saved.read(id)];
   if (old !== source) {
     const others = earlier.filter((text) => text !== source && text !== old);
-    saved.write(id, { earlier: (old === exercise.starter ? others : [old, ...others]).slice(0, EARLIER_KEPT) });
+    saved.write(id, { earlier: old === exercise.starter ? others : [old, ...others] });
     editor.text = source;
   }
   listReplacements();
