@@ -196,3 +196,22 @@ test("the lab previews a written story, and its edited file opens again", async 
   await says(page.getByTestId("lab-steps"), /Added/);
   await close(page);
 });
+
+test("a fix in the lab keeps the captions, even after the search's find was watched", async () => {
+  const page = await visit(`${site.origin}/?lab`);
+  await page.getByTestId("button-S3").click();
+  await page.getByTestId("more").click();
+  await caption(page, "Before the fix");
+  await page.getByTestId("search").click();
+  await page.getByTestId("search-watch").click();
+  await page.getByTestId("toast-way").click();
+  await page.getByTestId("search-fix").click();
+  await page.getByTestId("search-applied").waitFor();
+  await page.keyboard.press("Escape");
+  await page.getByTestId("more").click();
+  await page.getByTestId("caption-open").click();
+  assert.equal(await page.getByTestId("demo-step-1").inputValue(), "Before the fix");
+  await page.getByTestId("demo-confirm-1").click();
+  await page.getByTestId("demo-problem-1").waitFor({ state: "detached" });
+  await close(page);
+});

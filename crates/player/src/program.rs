@@ -104,7 +104,7 @@ impl Figure {
                     let details: [JsValue; 4] = ["step".into(), (index + 1).into(), count.into(), text.into()];
                     return drop(notify.apply(&JsValue::NULL, &details.iter().collect()));
                 }
-                Report::MakeDemo | Report::Undone { .. } => return,
+                Report::MakeDemo | Report::Fixed { .. } | Report::Undone { .. } => return,
                 Report::Ended => ("end", None, None),
                 Report::Error(message) => ("error", Some(message), None),
             };

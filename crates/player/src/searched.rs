@@ -57,6 +57,12 @@ impl Searched {
         Self(Rc::new(Shared { session: session.clone(), place, game: OnceCell::new(), wants_fix: Cell::new(false) }))
     }
 
+    /// The run before any fix.
+    #[must_use]
+    pub fn session(&self) -> &Session {
+        &self.0.session
+    }
+
     /// The next panel applies the remedy at once.
     pub(crate) fn ask_for_fix(&self) {
         self.0.wants_fix.set(true);

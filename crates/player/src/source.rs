@@ -11,6 +11,8 @@ use replicarium_table::opening::{NOT_LOADED, refusal, with_settings};
 use crate::gallery::GALLERY;
 use crate::parts::{part, with_protocols};
 
+pub(crate) const WEBSITE_ROUTE: &str = "#/website";
+
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Source {
     Scenario(Arc<Scenario>, u64),

@@ -1,6 +1,6 @@
 //! The title and the steps of a demo while they are being edited.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write as _};
 use std::sync::Arc;
 
@@ -134,6 +134,9 @@ pub(crate) struct Draft {
     pub(crate) scenario_ids: Vec<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) undone_runs: BTreeMap<u32, UndoneRun>,
+    /// The runs that a fix or another rerun has led from or to, each by its fingerprint after the first action.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    reruns: BTreeSet<u32>,
 }
 
 impl Draft {
@@ -147,6 +150,7 @@ impl Draft {
             is_table: None,
             scenario_ids: Vec::new(),
             undone_runs: BTreeMap::new(),
+            reruns: BTreeSet::new(),
         };
         if is_own(scenario) {
             draft.title.clone_from(&scenario.title);
@@ -224,6 +228,25 @@ impl Draft {
         }
         self.undone_runs.insert(undo.run, run);
         true
+    }
+
+    /// Makes this the draft of both runs, although its steps describe only one. Returns whether it has changed.
+    pub(crate) fn carry(&mut self, original: &Session, rerun: &Session) -> bool {
+        let before = Fingerprints::of(original);
+        let after = Fingerprints::of(rerun);
+        let starts_over = rerun.commands().is_empty()
+            && before.before_actions() == after.before_actions()
+            && original.scenario().source == rerun.scenario().source;
+        if starts_over || self.steps.is_empty() {
+            return false;
+        }
+        self.reruns.extend([before.after_first_action(), after.after_first_action()]);
+        true
+    }
+
+    /// Whether [`Self::carry`] has made it the draft of this run.
+    pub(super) fn is_carried_to(&self, run: &Fingerprints) -> bool {
+        self.reruns.contains(&run.after_first_action()) || self.reruns.contains(&run.before_actions())
     }
 
     /// Drops the undone runs that no step shows.

@@ -46,6 +46,11 @@ impl Fingerprints {
         self.initial
     }
 
+    /// The fingerprint that a run keeps however it continues, and that tells it from other runs with its settings.
+    pub(super) fn after_first_action(&self) -> u32 {
+        self.changes.first().map_or(self.initial, |change| change.fingerprint)
+    }
+
     pub(super) fn after_actions(&self) -> u32 {
         self.changes.last().map_or(self.initial, |change| change.fingerprint)
     }

@@ -64,7 +64,9 @@ impl Library {
         }
         let run = Fingerprints::of(session);
         let rank = |(index, Stored { draft, .. }): (usize, &Stored)| {
-            Some((draft.shared_steps(&run)?, draft.steps.len(), index))
+            let is_carried = draft.is_carried_to(&run);
+            let shared = draft.shared_steps(&run).or(is_carried.then_some(0))?;
+            Some((shared, is_carried, draft.steps.len(), index))
         };
         let best = others.runs.iter().enumerate().filter_map(rank).max();
         let own = best.map(|(.., index)| others.runs.remove(index));

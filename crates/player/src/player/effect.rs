@@ -52,6 +52,11 @@ pub(crate) enum Report {
     Error(String),
     /// The visitor wants to make a demo of the run.
     MakeDemo,
+    /// A fix has replaced a run that may have captions.
+    Fixed {
+        before: Box<Session>,
+        after: Box<Session>,
+    },
     /// *Undo* or *Redo* has left a run that may have captions.
     Undone {
         before: Box<Session>,

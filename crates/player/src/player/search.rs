@@ -33,6 +33,11 @@ impl Search {
         Some(Dialog::Search(searched))
     }
 
+    /// The run before any fix.
+    pub(super) fn original(&self) -> Option<&Session> {
+        self.searched.as_ref().map(Searched::session)
+    }
+
     pub(super) fn adopt(&mut self, fixed: Rc<FixedRun>) {
         self.fixed = Some(fixed);
     }

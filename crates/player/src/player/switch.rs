@@ -77,6 +77,9 @@ impl Player {
 
     fn show_story(&mut self, session: Session, opener: Opener, narration: Narration) {
         let Opener { source, purpose, .. } = opener;
+        if let (Purpose::Fixed, Some(before)) = (&purpose, self.search.original()) {
+            self.context.report(Report::Fixed { before: Box::new(before.clone()), after: Box::new(session.clone()) });
+        }
         if let (Mode::Story(story), Purpose::Rerun | Purpose::Fixed) | (Mode::Failure(story), Purpose::Rerun) =
             (&mut self.mode, &purpose)
         {

@@ -149,3 +149,43 @@ fn a_tab_that_missed_a_change_keeps_both_versions() {
     }
     assert_eq!(library.0.values().collect::<Vec<_>>(), [&of_old_tab, &stale.draft.to_json()]);
 }
+
+/// The same kill, with another setting.
+fn fixed(original: &Session) -> Session {
+    killed(&Arc::new(original.scenario().set("protocol.acks", "1").unwrap()))
+}
+
+#[test]
+fn a_fix_keeps_the_captions_in_the_list_of_both_runs() {
+    let original = built_in("ack-none");
+    let edited = Scenario::parse("ack-none.toml", &format!("{}# Fixed\n", original.scenario().source)).unwrap();
+    for rerun in [fixed(&original), fixed(&killed(&Arc::new(edited)))] {
+        let identity = Identity::of(original.scenario());
+        let rerun_identity = Identity::of(rerun.scenario());
+        let mut library = Library::default();
+        add_caption(&mut library, &original, &identity, "Before");
+        let (mut own, _) = library.open(&original, &identity);
+        assert!(own.draft.carry(&original, &rerun));
+        save(&mut library, &mut own, &rerun_identity);
+
+        let (mut own, _) = library.open(&rerun, &rerun_identity);
+        assert_eq!(own.draft.add(&rerun, "After"), 1);
+        own.draft.steps[0].confirm(&Fingerprints::of(&rerun));
+        save(&mut library, &mut own, &rerun_identity);
+        assert_eq!(captions(&library, &rerun, &rerun_identity), ["Before", "After"]);
+        assert_eq!(library.open(&original, &identity).0.draft.steps.len(), 2, "the fix can be undone");
+
+        let restarted = Session::new(original.scenario(), original.seed());
+        assert!(!own.draft.carry(&original, &restarted));
+        assert!(library.find(&restarted, &identity).0.is_none());
+    }
+}
+
+#[test]
+fn a_stored_draft_stays_with_the_rerun_that_it_names() {
+    let text = include_str!("../../../../tests/fixtures/released/formats/captions-with-reruns.json");
+    let library = Library([(format!("{KEY_PREFIX}0123abcd"), text.to_owned())].into());
+    let rerun = fixed(&killed(&Arc::new(Scenario::free_play())));
+    assert_eq!(library.open(&rerun, &Identity::of(rerun.scenario())).0.draft.steps[0].text, "Before");
+    assert_eq!(Draft::from_json(text).unwrap().to_json(), text.trim_end());
+}

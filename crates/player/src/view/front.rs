@@ -21,13 +21,12 @@ use super::handout::{self, HANDOUT};
 use super::lab_link::LabLink;
 use super::player::PlayerView;
 use super::player::story::STAGE;
-use super::route::{self, WEBSITE_ROUTE};
 use super::save::Save;
 use super::saved_run::SavedRun;
 use super::share::{Host, Page, RunSnapshot};
 use super::shared_run::SharedRun;
 use super::update::{self, Retry};
-use super::{loading, presenting, saved_run, share};
+use super::{loading, presenting, route, saved_run, share};
 use crate::action::Button;
 use crate::demo::snippet::TABLE_SUFFIX;
 use crate::options::Options;
@@ -35,7 +34,7 @@ use crate::parts::{NotLoaded, part, with_reader};
 use crate::player::effect::Report;
 use crate::player::message::{FreePlayMessage, RunMessage};
 use crate::player::story::Story;
-use crate::source::Source;
+use crate::source::{Source, WEBSITE_ROUTE};
 use crate::subject::is_table_story;
 use crate::walkthrough::Walkthrough;
 
@@ -55,15 +54,20 @@ pub(crate) const BUTTONS: [Button; 11] = [
     Button::Replay,
 ];
 
+/// Gets a run, and the one that has replaced it.
+type UpdateCaptions = fn(&Session, &Session);
+
 #[derive(Clone, Copy)]
 struct Sharing {
     draw: fn(share::Props) -> Html,
-    keep_undone: fn(&Session, &Session),
+    keep_undone: UpdateCaptions,
+    carry_captions: UpdateCaptions,
 }
 
 part!(SHARING: Sharing in sharing = super::style::with_styles(with_reader(Sharing {
     draw: share::draw,
     keep_undone: share::keep_undone,
+    carry_captions: share::carry_captions,
 })));
 
 pub(crate) enum Message {
@@ -395,6 +399,14 @@ impl Front {
                 wasm_bindgen_futures::spawn_local(async move {
                     if let Ok(sharing) = SHARING.load().await {
                         (sharing.keep_undone)(&before, &after);
+                    }
+                });
+                None
+            }
+            Report::Fixed { before, after } => {
+                wasm_bindgen_futures::spawn_local(async move {
+                    if let Ok(sharing) = SHARING.load().await {
+                        (sharing.carry_captions)(&before, &after);
                     }
                 });
                 None

@@ -9,9 +9,7 @@ use super::examples::EXAMPLES;
 use super::loading;
 use super::player::sheets::GUIDE;
 use super::saved_run::SavedRun;
-use crate::source::{self, STORIES, Source};
-
-pub(super) const WEBSITE_ROUTE: &str = "#/website";
+use crate::source::{self, STORIES, Source, WEBSITE_ROUTE};
 
 /// The run of a fragment, unless its part is still missing. `static/route.js` sends all other fragments to the lab.
 pub(super) fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Result<Source, String>> {

@@ -10,7 +10,7 @@ mod storage;
 use yew::prelude::*;
 
 pub use self::props::{Host, Page, Props, RunSnapshot};
-pub use self::storage::{edited_steps, keep_undone};
+pub use self::storage::{carry_captions, edited_steps, keep_undone};
 use super::copy_field::Field;
 
 /// The content of a dialog.

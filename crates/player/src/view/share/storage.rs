@@ -49,7 +49,8 @@ fn library() -> Library {
 #[must_use]
 pub fn edited_steps(session: &Session) -> Option<Vec<StoryStep>> {
     let (own, _) = library().find(session, &Identity::of(session.scenario()));
-    own?.draft.story_steps(&Fingerprints::of(session))
+    let run = Fingerprints::of(session);
+    own.filter(|own| own.draft.shared_steps(&run).is_some())?.draft.story_steps(&run)
 }
 
 /// Keeps the captions of what an undo has just taken back, so that the demo shows that undo.
@@ -60,6 +61,17 @@ pub fn keep_undone(before: &Session, after: &Session) {
     {
         // The next dialog shows any warning.
         save(before.scenario(), &mut own);
+    }
+}
+
+/// Keeps a run's captions in the list of its rerun, such as the run with a fix.
+pub fn carry_captions(original: &Session, rerun: &Session) {
+    let (own, _) = library().find(original, &Identity::of(original.scenario()));
+    if let Some(mut own) = own
+        && own.draft.carry(original, rerun)
+    {
+        // A fix may change the scenario's text. The next dialog shows any warning.
+        save(rerun.scenario(), &mut own);
     }
 }
 
