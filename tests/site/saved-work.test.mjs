@@ -85,6 +85,31 @@ test("a discarded cluster is deleted, but a tab that still shows it saves it aga
   await close(second);
 });
 
+test("the oldest of many clusters is kept, and opens on its own page", async () => {
+  const first = await open();
+  await upload(first, "mine.zip", 10);
+  await chooseFile(first, { name: "mine.zip", mimeType: "application/zip", buffer: randomBytes(10) });
+  await first.getByTestId("overwrite-keep").click();
+  await first.getByTestId("file-mine (2).zip").waitFor();
+  await saved(first);
+  await first.evaluate(async () => {
+    const database = await new Promise((resolve) => (indexedDB.open("replicarium-free-play").onsuccess = ({ target }) => resolve(target.result)));
+    const transaction = database.transaction("runs", "readwrite");
+    for (let later = 1; later <= 40; later++) {
+      transaction.objectStore("runs").put(["Later", 1, Date.now() + later, `later-${later}`], `later-${later}`);
+    }
+    await new Promise((resolve) => (transaction.oncomplete = resolve));
+  });
+  await first.close();
+
+  const next = await visit(`${site.origin}/#/website`, { context: first.context() });
+  await next.getByTestId("saved-dates").selectOption({ index: 40 });
+  await next.getByTestId("saved-open").click();
+  await next.getByTestId("file-mine (2).zip").waitFor();
+  assert.equal(new URL(next.url()).hash, "");
+  await close(next);
+});
+
 test("with a full database, the page says what is not saved, and a reload keeps the rest", async () => {
   const page = await open();
   const devtools = await page.context().newCDPSession(page);

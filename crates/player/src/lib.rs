@@ -9,6 +9,7 @@
 pub mod action;
 mod advice;
 mod demo;
+pub mod dropped;
 mod free_play;
 mod gallery;
 pub mod history;

@@ -7,7 +7,8 @@ use replicarium_engine::sim::Content;
 use replicarium_engine::text::counted;
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
-use replicarium_table::origin::is_untouched;
+use replicarium_table::opening::finish;
+use replicarium_table::origin::{is_untouched, is_website};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -15,7 +16,7 @@ use super::guide::sample::is_sample_text;
 use super::guide::{Guide, Topic};
 use super::undo::UndoStep;
 use super::{FreePlay, Progress};
-use crate::source;
+use crate::source::{self, Source, WEBSITE_ROUTE};
 use crate::undo::{RedoStack, UndoStack};
 
 /// The run, in the format of saved runs.
@@ -30,6 +31,8 @@ const UNDO: &str = "-undo";
 const REDO: &str = "-redo";
 /// Present while the run is newer than what is stored.
 pub(super) const OUTDATED: &str = "-outdated";
+/// The tab stores no title.
+const UNTITLED: &str = "left open in a tab";
 const UNDO_VERSION: u8 = 1;
 const RECORD_VERSION: u8 = 1;
 
@@ -93,7 +96,7 @@ impl Record {
             undo: storage.get(UNDO),
             redo: storage.get(REDO),
             own_writes: Vec::new(),
-            title: String::new(),
+            title: UNTITLED.to_owned(),
             is_outdated: storage.get(OUTDATED).is_some(),
         }
     }
@@ -146,6 +149,12 @@ impl Record {
         let text = self.run.as_ref()?;
         // The reader reports a damaged run.
         Some(BASE64_STANDARD.decode(text).unwrap_or_else(|_| text.clone().into_bytes()).into())
+    }
+
+    /// The fragment of the page on which its run began. None if that can't be opened.
+    pub(super) fn page(&self) -> Option<&'static str> {
+        let session = finish(Source::Saved(self.run()?).opening().ok()?).ok()?;
+        Some(if is_website(&session) { WEBSITE_ROUTE } else { "" })
     }
 
     /// What the reload has lost.

@@ -31,7 +31,7 @@ pub(crate) trait Database {
     async fn put(&self, id: &str, title: String, bytes: &[u8]) -> bool;
     async fn load(&self, id: &str) -> Option<Vec<u8>>;
     async fn forget(&self, id: &str);
-    /// Such records are evicted apart from the others, so that they never displace the work of other visits.
+    /// The page offers such records after the others.
     async fn mark_undone(&self, id: &str);
 }
 
@@ -206,12 +206,12 @@ impl Saver {
         let record =
             load(id, false, database).await.ok_or("That cluster can't be read, or another tab has just changed it.")?;
         let present = self.record();
-        let is_only_in_tab = present.is_touched() && !self.needs_database();
+        let is_only_in_tab = present.is_touched() && !self.is_in_database(tab, database).await;
         if self.is_busy()
             || self.saved() != Saved::Everything
             || is_only_in_tab && !put(&database.new_id(), &present, tab.get(KEPT).is_none(), database).await
         {
-            return Err("The cluster on the screen is not saved yet. Open the other one in a new tab.");
+            return Err("The cluster that it would replace is not saved yet. Open it in a new tab.");
         }
         // The steps of *Undo* that led to those are gone.
         tab.remove(KEPT);
@@ -220,6 +220,12 @@ impl Saver {
         tab.set(OVERFLOW, id);
         self.record.replace(Rc::new(record));
         Ok(())
+    }
+
+    /// Whether the database has the present run. The saver of a page that is not shown knows only what the tab stores.
+    async fn is_in_database(&self, tab: &dyn Storage, database: &impl Database) -> bool {
+        let Some(id) = self.owned.borrow().last().cloned() else { return false };
+        Self::has_overflowed(tab) || load(&id, true, database).await.is_some_and(|own| own.run() == self.record().run())
     }
 
     /// Deletes an offered record. Returns whether the tab's steps of *Undo* led to it, and are now gone too.
@@ -240,6 +246,11 @@ impl Saver {
         self.release(tab);
         saved::take_run(tab)
     }
+}
+
+/// The fragment of the page that an offered record belongs to. The stories must be loaded.
+pub(crate) async fn page_for(id: &str, database: &impl Database) -> Option<&'static str> {
+    load(id, true, database).await?.page()
 }
 
 async fn put(id: &str, record: &Record, has_all_steps: bool, database: &impl Database) -> bool {

@@ -3,7 +3,7 @@
 use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_table::backup::RestorePreview;
 
-use super::message::{Control, Message, SearchMessage};
+use super::message::{Control, Message, SearchMessage, Upload};
 use crate::search::report::Report;
 use crate::searched::Searched;
 
@@ -26,6 +26,8 @@ pub(crate) enum Sheet {
     Restore(RestorePreview),
     /// A new backup would drop these files, which no server has.
     Replace(Vec<String>),
+    /// The cluster has files with the names of these.
+    Overwrite(Vec<Upload>),
     Recap,
     WebsiteRecap,
     /// The message would end a story's run, in which the visitor has written these files.
@@ -38,9 +40,9 @@ pub(crate) enum Sheet {
 }
 
 impl Dialog {
-    /// Whether it describes the cluster as it was, so that an action ends it. A form has the visitor's text, and stays.
+    /// Whether it describes the cluster as it was, so that an action ends it. One with the visitor's text or files stays.
     pub(super) fn ends_with_action(&self) -> bool {
-        matches!(self, Self::Menu(_) | Self::Sheet(_))
+        matches!(self, Self::Menu(_) | Self::Sheet(_)) && !matches!(self, Self::Sheet(Sheet::Overwrite(_)))
     }
 }
 
@@ -56,6 +58,10 @@ impl Sheet {
                 [Control::new("restore-confirm", &preview.label(), Message::Confirm)].into_iter().chain(all).collect()
             }
             Self::Replace(_) => vec![Control::new("replace-confirm", "Replace it", Message::Confirm)],
+            Self::Overwrite(_) => vec![
+                Control::new("overwrite-keep", "Keep both", Message::KeepBoth),
+                Control::new("overwrite-confirm", "Replace", Message::Confirm),
+            ],
             Self::Leave { .. } => vec![
                 Control::new("leave-cancel", "Stay here", Message::Close),
                 Control::new("leave-confirm", "Leave anyway", Message::Confirm),

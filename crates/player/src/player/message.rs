@@ -48,6 +48,8 @@ pub(crate) enum Message {
     Why(String),
     /// Says yes to the open question.
     Confirm,
+    /// Stores the files of the open question under names that no file has.
+    KeepBoth,
     Close,
     MakeDemo,
 }

@@ -20,6 +20,7 @@ pub(crate) mod task;
 #[cfg(test)]
 mod tests;
 mod turn;
+mod uploads;
 
 use replicarium_engine::text::listed;
 use replicarium_table::backup;
@@ -203,9 +204,10 @@ impl Player {
     }
 
     fn ask_or_handle(&mut self, message: Message) -> Outcome {
-        // A figure's page can rely on the event of *Start over* to follow the click.
-        if !self.options().is_front && matches!(message, Message::Run(RunMessage::Replay)) {
-            return self.handle_with_notice(message);
+        if let Message::Run(RunMessage::Uploaded(upload)) = &message
+            && self.would_overwrite(upload)
+        {
+            return Ok(self.ask_to_overwrite(upload.clone()));
         }
         let files = self.discarded_by(&message);
         if files.is_empty() {
@@ -277,6 +279,7 @@ impl Player {
             Message::NewFile => return Ok(Response::Show(Dialog::NewFile)),
             Message::Why(file) => return Ok(Response::Show(Dialog::Why(file))),
             Message::Confirm => return self.confirm(),
+            Message::KeepBoth => return self.keep_both(),
             Message::Close => self.dialog = None,
             Message::MakeDemo => {
                 self.dialog = None;
@@ -409,6 +412,7 @@ impl Player {
         match sheet {
             Sheet::Restore(preview) => self.carry_out(Decision::Restore(preview)),
             Sheet::Replace(_) => Ok(Response::Start(Task::ReplaceBackup)),
+            Sheet::Overwrite(uploads) => self.overwrite(uploads),
             Sheet::Leave { message, .. } => self.handle(*message),
             Sheet::Recap | Sheet::WebsiteRecap => Ok(Response::Nothing),
         }

@@ -13,8 +13,8 @@ use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::file_draft::{self, Fields};
-use super::pictures::SCALED_SUFFIX;
 use crate::action::{Action, new_file};
+use crate::dropped::SCALED_SUFFIX;
 use crate::parts::part;
 use crate::player::mode::Mode;
 

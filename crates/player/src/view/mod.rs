@@ -18,6 +18,7 @@ pub mod keyboard;
 mod lab_link;
 pub mod loading;
 mod modal;
+pub mod overwrite_question;
 mod pictures;
 pub(crate) mod player;
 mod presenting;

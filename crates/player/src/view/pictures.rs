@@ -8,12 +8,12 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{File, ImageBitmap, ImageEncodeOptions, OffscreenCanvas, OffscreenCanvasRenderingContext2d};
 
+use crate::dropped::SCALED_SUFFIX;
 use crate::player::message::Upload;
 
 /// A bigger picture is scaled down, so that the browser has room to keep the run.
 const BYTES_LIMIT: f64 = 1024.0 * 1024.0;
 const PICTURE_BYTES_LIMIT: f64 = 50.0 * BYTES_LIMIT;
-pub(super) const SCALED_SUFFIX: &str = "-scaled.jpg";
 const SCALED_SIDE: f64 = 1_024.0;
 /// The most files of one drop.
 const FILES_LIMIT: usize = 8;

@@ -9,6 +9,7 @@ mod steps;
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::Command;
 use replicarium_scenario::{Scenario, ScenarioError, ScenarioView};
 use replicarium_session::Session;
 use replicarium_stage::scene::Topology;
@@ -78,8 +79,8 @@ pub(crate) struct Story {
     /// The write of the visitor's own file, with which each replay of an erasure code begins.
     own_file: Option<Action>,
     written: Vec<OwnWrite>,
-    /// Whether the present run has been sent to the lab's saved runs.
-    is_saved: bool,
+    /// The visitor's writes in the run that was last sent to the lab's saved runs.
+    saved_writes: Vec<Command>,
     /// How long a narrated run that loops has rested at its end.
     rested_ms: f64,
     table: Option<Table>,
@@ -155,7 +156,7 @@ impl Story {
             has_begun: false,
             own_file: None,
             written: Vec::new(),
-            is_saved: false,
+            saved_writes: Vec::new(),
             rested_ms: 0.0,
             table: None,
             drawn: None,
@@ -171,7 +172,7 @@ impl Story {
     fn rerun(&mut self, session: Session, source: Source, context: &mut Context) {
         self.leave_steps();
         self.source = source;
-        self.is_saved = false;
+        self.saved_writes.clear();
         self.selectors = settings::selectors(session.scenario());
         let is_changed = session.scenario() != self.run.session().scenario();
         let next = Run::of_story(session, &self.run);

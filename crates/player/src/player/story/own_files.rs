@@ -46,8 +46,11 @@ impl Story {
             }
             self.written.push(OwnWrite { file, action, command });
         }
-        if context.options.is_front && self.own_writes().next().is_some() {
-            let is_new = !std::mem::replace(&mut self.is_saved, true);
+        let writes: Vec<Command> = self.own_writes().map(|write| write.command.clone()).collect();
+        if context.options.is_front && !writes.is_empty() {
+            // An action in the past discards later writes, which then only the saved run has.
+            let is_new = self.saved_writes.is_empty() || self.saved_writes.iter().any(|saved| !writes.contains(saved));
+            self.saved_writes = writes;
             let title = session.scenario().title.clone();
             context.effects.push(Effect::SaveStory(StoryRun { title, bytes: source::saved(session), is_new }));
         }
@@ -64,8 +67,12 @@ impl Story {
             Message::Search(SearchMessage::Watch(_) | SearchMessage::LeaveFailure) => None,
             _ => return Vec::new(),
         };
+        // *Start over* asks only about typed text, because the visitor's computer still has any other file.
+        let starts_over = matches!(message, Message::Run(RunMessage::Replay));
+        let is_exempt =
+            |action: &Action| Some(action) == exempt || (starts_over && matches!(action, Action::Store(..)));
         let mut files = Vec::new();
-        for write in self.own_writes().filter(|write| Some(&write.action) != exempt) {
+        for write in self.own_writes().filter(|write| !is_exempt(&write.action)) {
             if !files.contains(&write.file) {
                 files.push(write.file.clone());
             }

@@ -88,7 +88,7 @@ impl Story {
         if !steps.is_active() {
             self.source = self.source_of_steps.clone();
             self.own_file = None;
-            self.is_saved = false;
+            self.saved_writes.clear();
         }
         self.has_begun = true;
         steps.go_to(&mut self.run, index, context.playback.is_visible && !context.reduces_motion);

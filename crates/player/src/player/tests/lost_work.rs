@@ -3,17 +3,19 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Session};
 
 use super::S3;
-use super::browser::Tab;
+use super::browser::{Tab, finish};
 use super::visitor::{LOADED, Visitor};
 use crate::action::Action;
 use crate::free_play::guide::Topic;
+use crate::free_play::saver::{Saver, page_for};
 use crate::player::dialog::Sheet;
-use crate::player::message::{Message, Move, RunMessage, SearchMessage, StoryMessage};
+use crate::player::message::{Message, Move, RunMessage, SearchMessage, StoryMessage, Upload};
 
 fn written_in(session: &Session) -> String {
     let files = session.commands().iter().filter_map(|timed| match &timed.command {
@@ -115,6 +117,31 @@ fn opening_a_saved_cluster_keeps_a_design_without_writes() {
 }
 
 #[test]
+fn a_cluster_opens_on_its_own_page_and_keeps_the_one_that_waits_there() {
+    for has_file in [true, false] {
+        let mut website = Visitor::at_website();
+        website.send(RunMessage::Act(Action::WriteFile("menu".to_owned(), Content::new(b"Tea"))));
+        let mut front = website.new_tab();
+        front.write("a");
+        let mut left = Visitor::open_with(Tab { is_website: true, ..Tab::default() }, Rc::clone(&front.disk), LOADED);
+        let ids = left.offered();
+        let pages: Vec<_> = ids.iter().map(|id| finish(page_for(id, &*left.disk))).collect();
+        assert_eq!(pages, [Some(""), Some("#/website")]);
+
+        left.send(RunMessage::Act(Action::AddServer));
+        if has_file {
+            left.send(RunMessage::Act(Action::WriteFile("b".to_owned(), Content::new(b"Mine"))));
+        }
+        let commands = left.session().commands().to_vec();
+        finish(Saver::new(&left.tab).adopt(&ids[1], &mut left.tab, &*left.disk)).unwrap();
+        let mut opened = left.reloaded();
+        assert_eq!((written(&opened).as_str(), opened.offered().len()), ("menu", 2));
+        opened.open_offered(0).unwrap();
+        assert_eq!(opened.session().commands(), commands);
+    }
+}
+
+#[test]
 fn a_discarded_cluster_never_comes_back_through_undo() {
     for is_same_tab in [true, false] {
         let mut visitor = after_writing("secret");
@@ -134,7 +161,7 @@ fn a_discarded_cluster_never_comes_back_through_undo() {
 }
 
 #[test]
-fn only_undone_writes_are_marked_for_eviction() {
+fn only_undone_writes_are_offered_last() {
     let mut visitor = after_writing("a");
     visitor.send(RunMessage::Replay);
     visitor.write("b");
@@ -215,10 +242,12 @@ fn each_run_of_a_story_is_saved_once_it_has_the_visitors_files() {
     visitor.send(StoryMessage::Go(Move::Return));
     visitor.send(Message::Confirm);
     visitor.write("c");
+    visitor.send(RunMessage::Seek(0.0));
+    visitor.write("d");
     let saved = &visitor.saved_stories;
     let files = saved.iter().map(|story| written_in(Branches::from_bytes(&story.bytes).unwrap().session()));
-    assert_eq!(files.collect::<Vec<_>>(), ["a", "a b", "c"]);
-    assert_eq!(saved.iter().map(|story| story.is_new).collect::<Vec<_>>(), [true, false, true]);
+    assert_eq!(files.collect::<Vec<_>>(), ["a", "a b", "c", "d"]);
+    assert_eq!(saved.iter().map(|story| story.is_new).collect::<Vec<_>>(), [true, false, true, true]);
 }
 
 #[test]
@@ -234,11 +263,32 @@ fn the_question_says_whether_the_last_save_has_succeeded() {
 }
 
 #[test]
-fn a_figure_saves_nothing_and_starts_over_with_a_notice() {
+fn a_figure_saves_nothing_and_asks_before_it_starts_over() {
     let mut visitor = in_story();
     visitor.player.context.options.is_front = false;
     visitor.write("a");
     assert!(visitor.saved_stories.is_empty());
-    assert!(visitor.try_send(RunMessage::Replay).unwrap_err().contains("without what you wrote"));
-    assert_eq!(written(&visitor), "");
+    visitor.send(RunMessage::Replay);
+    assert!(matches!(visitor.sheet(), Some(Sheet::Leave { is_saved: false, .. })));
+    assert_eq!(written(&visitor), "a");
+}
+
+#[test]
+fn a_dropped_file_asks_before_it_replaces_another() {
+    let answers = [
+        (Message::Close, "a.txt b.txt"),
+        (Message::Confirm, "a.txt b.txt a.txt b.txt a.txt"),
+        (Message::KeepBoth, "a.txt b.txt a (2).txt b (2).txt a (3).txt"),
+    ];
+    for (answer, expected) in answers {
+        for mut visitor in [Visitor::guided(), in_story()] {
+            visitor.write("a.txt");
+            for name in ["a.txt", "b.txt", "b.txt", "a.txt"] {
+                let upload = Upload { name: name.to_owned(), content: Content::new(b"Dropped"), notice: None };
+                visitor.send(RunMessage::Uploaded(upload));
+            }
+            visitor.send(answer.clone());
+            assert_eq!(written(&visitor), expected);
+        }
+    }
 }

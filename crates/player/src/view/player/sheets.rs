@@ -9,7 +9,7 @@ use super::screen::Screen;
 use crate::parts::part;
 use crate::player::dialog::Sheet;
 use crate::player::task::{TASKS, Tasks};
-use crate::view::backup_question;
+use crate::view::{backup_question, overwrite_question};
 
 #[derive(Clone, Copy)]
 pub(crate) struct GuidePart {
@@ -28,6 +28,7 @@ pub(super) fn title(sheet: &Sheet) -> &'static str {
     match sheet {
         Sheet::Restore(_) => backup_question::RESTORE_TITLE,
         Sheet::Replace(_) => backup_question::REPLACE_TITLE,
+        Sheet::Overwrite(_) => overwrite_question::TITLE,
         Sheet::Recap | Sheet::WebsiteRecap => "What you saw",
         Sheet::Leave { .. } => "Leave your files behind?",
     }
@@ -40,6 +41,7 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
         Sheet::WebsiteRecap => return website_recap(buttons),
         Sheet::Restore(preview) => backup_question::restore(preview),
         Sheet::Replace(files) => backup_question::replace(files),
+        Sheet::Overwrite(uploads) => overwrite_question::draw(uploads.iter().map(|upload| upload.name.as_str())),
         Sheet::Leave { files, is_saved, .. } => html! {
             <>
                 <p>{ "This opens another run, which doesn't have what you wrote here." }</p>

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::tab::TabStorage;
 use crate::free_play::saver::{Database, Saver};
 use crate::player::effect::StoryRun;
-use crate::view::run_store::{Entry, RUNS_LIMIT, RunStore, new_id};
+use crate::view::run_store::{Entry, RunStore, new_id};
 
 /// A key of the local storage that changes with the database. That sends the other tabs a `storage` event.
 const CHANGED: &str = "replicarium-free-play-changed";
@@ -18,8 +18,8 @@ const UNDONE: u32 = 0;
 pub(super) struct Shared {
     pub(super) saver: Saver,
     pub(super) tab: TabStorage,
-    /// The ID of the story that was saved last.
-    pub(super) story_id: RefCell<Option<String>>,
+    /// The story that was saved last.
+    pub(super) story: RefCell<Option<Entry>>,
 }
 
 impl PartialEq for Shared {
@@ -80,17 +80,11 @@ pub(super) fn is_undone(entry: &Entry) -> bool {
     entry.branches == UNDONE && !entry.is_unreadable
 }
 
-/// The records of other visits, newest first, and then the undone ones. Those beyond the limit of their kind are deleted.
+/// The records of other visits, newest first, and then the undone ones.
 pub(super) async fn others(shared: &Shared) -> Vec<Entry> {
     let mut entries = STORE.list().await.unwrap_or_default();
     entries.retain(|entry| !shared.saver.owns(&entry.id));
-    let (mut undone, mut entries): (Vec<Entry>, Vec<Entry>) = entries.into_iter().partition(is_undone);
-    for kind in [&mut entries, &mut undone] {
-        for old in kind.split_off(kind.len().min(RUNS_LIMIT)) {
-            Records.forget(&old.id).await;
-        }
-    }
-    entries.append(&mut undone);
+    entries.sort_by_key(is_undone);
     entries
 }
 
@@ -112,9 +106,12 @@ pub(super) async fn save_if_deleted(shared: Rc<Shared>) {
     }
 }
 
-/// Returns whether it is saved. The lab evicts old runs with its own next save.
+/// Returns whether it is saved.
 pub(super) async fn save_story(shared: Rc<Shared>, story: StoryRun) -> bool {
-    let id = shared.story_id.take().filter(|_| !story.is_new).unwrap_or_else(new_id);
-    shared.story_id.replace(Some(id.clone()));
-    RunStore::LAB.put(&entry(id, story.title), Some(&story.bytes)).await.is_ok()
+    let entries = RunStore::LAB.list().await.unwrap_or_default();
+    let is_continued_in_lab = |last: &Entry| entries.iter().any(|one| one.id == last.id && one.at_ms > last.at_ms);
+    let replaced = shared.story.take().filter(|last| !story.is_new && !is_continued_in_lab(last));
+    let entry = entry(replaced.map_or_else(new_id, |last| last.id), story.title);
+    shared.story.replace(Some(entry.clone()));
+    RunStore::LAB.put(&entry, Some(&story.bytes)).await.is_ok()
 }

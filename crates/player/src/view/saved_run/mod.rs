@@ -47,7 +47,7 @@ pub(crate) struct SavedRun(Rc<Shared>);
 impl SavedRun {
     pub(super) fn of_address() -> Self {
         let tab = TabStorage::of_address();
-        Self(Rc::new(Shared { saver: Saver::new(&tab), tab, story_id: RefCell::default() }))
+        Self(Rc::new(Shared { saver: Saver::new(&tab), tab, story: RefCell::default() }))
     }
 
     pub(super) fn record(&self) -> Rc<Record> {

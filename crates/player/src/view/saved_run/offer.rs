@@ -2,11 +2,15 @@
 
 use std::rc::Rc;
 
+use replicarium_table::opening::NOT_LOADED;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 use super::database::{self, Records, Shared};
+use super::tab::TabStorage;
 use crate::free_play::saved::Storage as _;
+use crate::free_play::saver::{Saver, page_for};
+use crate::source::STORIES;
 use crate::view::run_store::Entry;
 
 /// Present once the visitor has closed the offer in this tab.
@@ -24,6 +28,8 @@ pub(super) enum Message {
     Choose(usize),
     Open(String),
     Opened,
+    /// The cluster waits on the page with this fragment.
+    OpenedAt(&'static str),
     Refused(&'static str),
     AskToDiscard,
     Keep,
@@ -48,6 +54,21 @@ fn list(ctx: &Context<Offer>) {
     ctx.link().send_future(async move { Message::Listed(database::others(&shared).await) });
 }
 
+/// Opens a cluster on its own page, so that the title and *Start over* suit it.
+async fn open(shared: Rc<Shared>, id: String) -> Message {
+    if STORIES.load().await.is_err() {
+        return Message::Refused(NOT_LOADED);
+    }
+    let other_page = page_for(&id, &Records).await.filter(|page| TabStorage::at(page) != shared.tab);
+    let result = if let Some(page) = other_page {
+        let mut tab = TabStorage::at(page);
+        Saver::new(&tab).adopt(&id, &mut tab, &Records).await.map(|()| Message::OpenedAt(page))
+    } else {
+        shared.saver.adopt(&id, &mut shared.tab.clone(), &Records).await.map(|()| Message::Opened)
+    };
+    result.unwrap_or_else(Message::Refused)
+}
+
 fn label(entry: &Entry) -> String {
     format!("{} ({}{})", entry.date(), entry.title, if database::is_undone(entry) { ", undone" } else { "" })
 }
@@ -68,10 +89,11 @@ impl Component for Offer {
         match message {
             Message::Listed(entries) => self.show(entries),
             Message::Choose(index) => self.chosen = index,
-            Message::Open(id) => ctx.link().send_future(async move {
-                let result = shared.saver.adopt(&id, &mut shared.tab.clone(), &Records).await;
-                result.map_or_else(Message::Refused, |()| Message::Opened)
-            }),
+            Message::Open(id) => ctx.link().send_future(open(shared, id)),
+            Message::OpenedAt(fragment) => {
+                // The front page's address has no query, which could name the lab.
+                gloo::utils::window().location().set_href(if fragment.is_empty() { "?" } else { fragment }).ok();
+            }
             Message::Opened => {
                 *self = Self::default();
                 // The cluster that it has replaced may be among them now.
@@ -104,6 +126,14 @@ impl Component for Offer {
                 shared.tab.clone().set(CLOSED, "1");
                 *self = Self::default();
             }
+        }
+        true
+    }
+
+    /// The other page has other clusters to offer.
+    fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
+        if ctx.props().shared != old.shared {
+            *self = <Self as Component>::create(ctx);
         }
         true
     }

@@ -10,7 +10,7 @@ fn storage() -> Option<web_sys::Storage> {
 }
 
 /// The keys of one address. A shared link has a run of its own.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub(super) struct TabStorage {
     prefix: String,
 }
@@ -18,7 +18,11 @@ pub(super) struct TabStorage {
 impl TabStorage {
     pub(super) fn of_address() -> Self {
         let fragment = web_sys::window().and_then(|window| window.location().hash().ok());
-        Self { prefix: format!("{KEY}{}", fragment.unwrap_or_default()) }
+        Self::at(&fragment.unwrap_or_default())
+    }
+
+    pub(super) fn at(fragment: &str) -> Self {
+        Self { prefix: format!("{KEY}{fragment}") }
     }
 }
 
