@@ -5,9 +5,9 @@
   const view = () => {
     const query = new URLSearchParams(location.search);
     const isSimpleRoute = /^#\/(examples($|\?)|example\/|view\/|website$|database($|[/?]))/.test(location.hash);
-    // The lab takes links out of the address, and marks its history entries with a number.
-    const isLab =
-      location.hash !== "" || parent !== self || typeof history.state === "number" || query.has("lab") || query.has("course");
+    // The lab takes links out of the address, and marks its history entries with an array. Earlier releases used a number.
+    const isMarked = Array.isArray(history.state) || typeof history.state === "number";
+    const isLab = location.hash !== "" || parent !== self || isMarked || query.has("lab") || query.has("course");
     return isLab && !isSimpleRoute ? "lab" : "simple";
   };
   const { dataset } = document.documentElement;

@@ -65,6 +65,9 @@ test("sharing a run too large for a link shows an explanation", () => withLab(DE
   await lab.expect("server-S4", "data-role", "replica");
   // Each write is just small enough to be included in a link.
   await dropFiles(lab, Array(260).fill({ name: "big.txt", text: "x".repeat(8192) }));
+  await lab.expectText("overwrite-names", "big.txt");
+  await lab.assertAccessible();
+  await lab.click("overwrite-confirm");
   await lab.find("ledger-row-big.txt");
   await until(async () => {
     await lab.press("Escape");

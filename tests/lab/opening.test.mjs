@@ -87,7 +87,7 @@ test("a heavy link opens if it is left alone", () => withLab(DESKTOP, IDLE, asyn
   await lab.evaluate(recordAnnouncements);
   await startOpening(lab, ask("link", "heavy", 2));
   await release(lab);
-  await lab.expect("undo", "aria-label", "Undo: again");
+  assert.ok((await lab.clock()) >= 2_000_000);
   await expectAnnouncement(lab, "Opened the linked run");
   await assertNotOpening(lab);
 }));
@@ -96,7 +96,7 @@ test("opening is cancelled by another scenario or by Escape", () => withLab(DESK
   await startOpening(lab, HEAVY);
   await lab.openExample("split-brain");
   await release(lab);
-  await lab.expect("undo", "aria-label", `Undo: ${scenario("split-brain").title}`);
+  assert.equal(await lab.textAt("main h1"), scenario("split-brain").title);
   await assertNotOpening(lab);
   await startOpening(lab, HEAVY);
   await lab.press("Escape");
@@ -125,7 +125,7 @@ test("the notice is saved with its run", () => withLab(DESKTOP, IDLE, async (lab
   await lab.page.reload();
   assert.match(await lab.text("toast"), /restored after the reload/);
   await expectNotice(lab);
-  await lab.click("undo");
+  await lab.page.goBack();
   await expectNoNotice(lab);
 }));
 

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { DESKTOP, HOME, exercise, withLab } from "../site/lab.mjs";
-import { kill } from "./actions.mjs";
-import { IDLE } from "./engine.mjs";
+import { kill, pickScenario } from "./actions.mjs";
+import { IDLE, scenario } from "./engine.mjs";
 
 /** Makes the next update look slow, so that Yew defers all later ones to a timer. No timer fires, as in a page that is unloading. */
 function slowDownFrames() {
@@ -44,6 +44,25 @@ test("a run without actions resumes after a reload", () => withLab(DESKTOP, IDLE
   await lab.expect("server-S1", "data-role", "primary");
   const after = await lab.clock();
   assert.ok(after >= before, `it began again at ${after} µs, after ${before} µs`);
+}));
+
+test("Back and Forward lead through the opened runs, also after a reload", () => withLab(DESKTOP, IDLE, async (lab) => {
+  const shows = ({ title }) => lab.until((title) => document.querySelector("main h1")?.textContent === title, `${title} is shown`, title);
+  const [first, second] = [scenario("split-brain"), scenario("stale-reads")];
+  await kill(lab, "S1");
+  await pickScenario(lab, first);
+  await pickScenario(lab, second);
+  await lab.page.reload();
+  await shows(second);
+  await lab.page.goBack();
+  await shows(first);
+  await lab.page.goBack();
+  await lab.expect("undo", "aria-label", "Undo: kill S1");
+  await lab.page.goForward();
+  await shows(first);
+  await lab.click("runs");
+  assert.match(await lab.textAt(".kept-runs"), /last action: kill S1/);
+  assert.equal(await lab.count(".kept-runs li"), 1);
 }));
 
 test("a panic shows a dialog with a link to the last state", () => withLab(DESKTOP, IDLE, async (lab) => {

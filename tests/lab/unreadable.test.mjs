@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { until } from "../site/browser.mjs";
 import { DESKTOP, PHONE, onEach, withLab } from "../site/lab.mjs";
 import { IDLE } from "./engine.mjs";
 import { COURSE_MAP } from "./samples.mjs";
@@ -134,16 +133,22 @@ test("an unreadable run of the tab is reported after a reload and kept", () => w
   await lab.find("server-S4");
 }));
 
-test("unreadable runs are listed and never evicted", () => withLab(DESKTOP, IDLE, async (lab) => {
+test("no run is evicted, a long list can be searched, and unreadable runs can be downloaded", () => withLab(DESKTOP, IDLE, async (lab) => {
   await inDatabase(lab, addThreeDamagedAndThirtyGoodRuns, DAMAGED_RUN, await saveRun(lab));
-  await lab.click("add-server");
-  await until(async () => (await inDatabase(lab, ({ runs }) => runs.get("oldest")))[4] === true, "the oldest run is marked");
-  const names = await inDatabase(lab, ({ bytes }) => bytes.getAllKeys());
-  assert.deepEqual(["oldest", "foreign", "good-11", "good-12"].filter((name) => !names.includes(name)), ["good-11"]);
-
-  await lab.click("runs");
-  assertDamagedRun(await lab.downloadAt("[aria-label='Download Oldest']"), "oldest");
+  await lab.click("add-server", "runs");
+  await lab.find("run-search");
+  assert.equal(await lab.count(".kept-runs li"), 34);
   assertDamagedRun(await lab.downloadAt("[aria-label='Download Untitled run']"), "foreign");
+  await lab.paste("run-search", "oldest");
+  await lab.assertAccessible();
+  await lab.clickAt(".kept-delete summary");
+  await lab.click("run-delete");
+  await lab.expectNone(".kept-runs li");
+  assert.equal(await inDatabase(lab, ({ bytes }) => bytes.count()), 33);
+
+  await lab.paste("run-search", "");
   await lab.clickAt("[aria-label='Open Recent']");
   assertDamagedRun(await lab.download("toast-way"), "recent");
+  await lab.click("runs");
+  assertDamagedRun(await lab.downloadAt("[aria-label='Download Recent']"), "recent");
 }));

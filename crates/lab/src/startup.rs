@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::act::UnreadableRun;
 use crate::browser::saved_runs::new_id;
-use crate::browser::{dom, tab};
+use crate::browser::{dom, history, tab};
 use crate::course::{self, addressed};
 use crate::notice::Notice;
 use crate::opening::{Pending, Slice, error_message, reason};
@@ -135,7 +135,11 @@ impl Component for Startup {
 impl Startup {
     /// Starts opening the link in the URL, or the opening scenario if there is none.
     fn open_default(&mut self) {
-        let fragment = dom::fragment();
+        let mut fragment = dom::fragment();
+        if route::is_lab(&fragment) {
+            // An untouched example is not saved, and has no link in the address.
+            fragment = history::present().and_then(|visit| visit.fragment).unwrap_or_default();
+        }
         if route::is_lab(&fragment) || addressed(&fragment).is_some() || fragment.starts_with(route::COMPARISON) {
             return self.open_scenario(None);
         }

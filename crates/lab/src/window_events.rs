@@ -10,7 +10,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, Element, KeyboardEvent};
 use yew::Callback;
 
-use crate::act::{Act, BranchAct, ImportAct};
+use crate::act::{Act, ImportAct, SavedRunsAct};
 use crate::browser::{crash, dom, folder, history, shortcuts};
 use crate::course::CourseAct;
 use crate::keys;
@@ -36,8 +36,8 @@ pub(crate) fn listen(act: &Callback<Act>) -> Vec<EventListener> {
     }
     let visits = act.clone();
     listeners.push(EventListener::new(&window, "popstate", move |_| {
-        if let Some(branch) = history::present() {
-            emit(&visits, Act::Branch(BranchAct::Visit(branch)));
+        if let Some(visit) = history::present() {
+            emit(&visits, Act::SavedRuns(SavedRunsAct::Visit(visit)));
         }
     }));
     for query in ["(prefers-color-scheme: dark)", "(prefers-reduced-motion: reduce)"] {

@@ -1,8 +1,13 @@
 //! The messages about branches, undo and redo.
 
+use std::rc::Rc;
+
 use replicarium_engine::world::Command;
 use replicarium_player::view::run_controls::UndoStep;
+use replicarium_player::view::search::{FixedRun, Searched};
 use replicarium_session::{BranchId, Branches, Session, Turn};
+
+use crate::browser::history::HistoryChange;
 
 pub(crate) enum BranchAct {
     Undo,
@@ -22,15 +27,18 @@ pub(crate) enum BranchAct {
     },
     /// Plays a run as a new branch.
     Start(Box<Session>),
-    /// Continues, paused, in a run with a fix. The branch gets this name.
-    StartFixed(Box<Session>, String),
-    /// Plays the run of a link as a new branch. It has its history entry already.
-    StartLinked(Box<Session>),
-    ReplaceAll(Box<Branches>),
+    /// Continues, paused, in the run that the fixes of this search have led to.
+    StartFixed(Searched, Rc<FixedRun>),
+    /// Continues, paused, in the saved run with this ID.
+    ReplaceAll {
+        id: String,
+        branches: Box<Branches>,
+        history: HistoryChange,
+    },
     /// Applies a command on a new branch.
     Fork(Command),
-    /// Adds a browser history entry for the current branch.
-    PushHistory,
+    /// Puts the current branch into the browser's history.
+    RecordVisit(HistoryChange),
 }
 
 impl From<UndoStep> for BranchAct {

@@ -32,11 +32,11 @@ use self::arrange::Move;
 pub(crate) use self::branch::BranchAct;
 use self::candidate::Candidate;
 pub(crate) use self::export::{Export, ExportAct};
-pub(crate) use self::import::ImportAct;
+pub(crate) use self::import::{DroppedFile, ImportAct};
 pub(crate) use self::playback::PlaybackAct;
 pub(crate) use self::policy::PolicyAct;
 pub(crate) use self::restart::RestartAct;
-pub(crate) use self::saved_runs::{SavedRunList, SavedRunsAct, UnreadableRun};
+pub(crate) use self::saved_runs::{Destination, SavedRunList, SavedRunsAct, UnreadableRun};
 use self::spacetime::SpaceTimeAct;
 use crate::labels::Shared;
 
@@ -104,6 +104,8 @@ pub(crate) enum Dialog {
     /// A server's copy of a file, from the table.
     Copy(ServerId, FileId),
     Backup(BackupQuestion),
+    /// The cluster has files with the names of these.
+    Overwrite(Vec<DroppedFile>),
     NewCluster,
     Share {
         page: share::Page,

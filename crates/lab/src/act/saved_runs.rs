@@ -1,8 +1,11 @@
 //! The messages about the runs saved in the browser.
 
-use replicarium_session::Branches;
+use std::rc::Rc;
 
-use crate::browser::saved_runs::Entry;
+use replicarium_session::{Branches, Session};
+
+use crate::browser::history::{HistoryChange, Visit};
+use crate::browser::saved_runs::{Entry, Slot};
 
 /// The state of the list of saved runs.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,6 +26,14 @@ pub(crate) struct UnreadableRun {
     pub(crate) reason: String,
 }
 
+/// The saved run that is about to become the current one.
+pub(crate) struct Destination {
+    /// Its ID in the tab's history. The slot moves to another ID if another tab takes this one.
+    pub(crate) id: String,
+    pub(crate) slot: Rc<Slot>,
+    pub(crate) history: HistoryChange,
+}
+
 pub(crate) enum SavedRunsAct {
     /// Saves the runs in the browser.
     Save,
@@ -33,6 +44,10 @@ pub(crate) enum SavedRunsAct {
     Listed(SavedRunList),
     Open(String),
     Read(String, Result<Vec<u8>, String>),
+    /// The browser has gone back or forward to this history entry.
+    Visit(Visit),
+    /// What the database has for that entry.
+    VisitRead(Visit, Option<Vec<u8>>),
     Forget(String),
     /// Downloads the bytes of an unreadable run.
     Download(String),
@@ -40,12 +55,9 @@ pub(crate) enum SavedRunsAct {
     Unreadable(UnreadableRun, bool),
     Fresh,
     /// Saves the present runs, and begins a new entry with this one.
-    Begin(Box<replicarium_session::Session>),
+    Begin(Box<Session>, HistoryChange),
     /// Schedules a save, replacing any pending one.
     Schedule,
     /// Saves the current runs, and replaces them with these.
-    Opened {
-        id: String,
-        branches: Box<Branches>,
-    },
+    Opened(Destination, Box<Branches>),
 }

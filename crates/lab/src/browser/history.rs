@@ -1,42 +1,58 @@
-//! Maps the browser's back and forward buttons to branches: each history entry stores a branch ID.
+//! Maps the browser's back and forward buttons to runs: each history entry names a saved run and one of its branches.
 
+use js_sys::Array;
 use replicarium_session::BranchId;
-use wasm_bindgen::JsValue;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::History;
 
 use crate::browser::dom;
 
-/// Adds an entry for a branch, and removes the previous run's link from the address.
-pub(crate) fn push(branch: BranchId) {
-    if let Some(window) = dom::window()
-        && let Ok(history) = window.history()
-    {
-        history.push_state_with_url(&number(branch), "", Some(&dom::page_address())).ok();
-    }
+/// What a history entry shows. `static/route.js` knows that its state is an array.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Visit {
+    pub(crate) run_id: String,
+    pub(crate) branch: BranchId,
+    /// The fragment that reproduces an untouched run, which is not saved. It is empty for the first scenario.
+    pub(crate) fragment: Option<String>,
 }
 
-/// Sets the current entry's branch.
-pub(crate) fn replace(branch: BranchId) {
-    if let Some(window) = dom::window()
-        && let Ok(history) = window.history()
-    {
-        history.replace_state(&number(branch), "").ok();
-    }
+/// How a visit gets into the history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum HistoryChange {
+    /// Adds an entry, whose address lacks the previous run's link.
+    Push,
+    /// Takes the current entry.
+    Replace,
+    /// Takes the current entry, and removes the link of a run that was not opened from its address.
+    ClearLink,
 }
 
-/// Sets the current entry's branch, and removes the link of a run that was not opened from the address.
-pub(crate) fn clear_link(branch: BranchId) {
-    if let Some(window) = dom::window()
-        && let Ok(history) = window.history()
-    {
-        history.replace_state_with_url(&number(branch), "", Some(&dom::page_address())).ok();
+fn history() -> Option<History> {
+    dom::window()?.history().ok()
+}
+
+pub(crate) fn record(visit: &Visit, change: HistoryChange) {
+    let Some(history) = history() else { return };
+    let state = Array::of3(&visit.run_id.as_str().into(), &visit.branch.0.into(), &visit.fragment.as_deref().into());
+    let address = dom::page_address();
+    let result = match change {
+        HistoryChange::Push => history.push_state_with_url(&state, "", Some(&address)),
+        HistoryChange::Replace => history.replace_state(&state, ""),
+        HistoryChange::ClearLink => history.replace_state_with_url(&state, "", Some(&address)),
+    };
+    result.ok();
+}
+
+/// Lets the current entry's address decide what it shows.
+pub(crate) fn forget_visit() {
+    if let Some(history) = history() {
+        history.replace_state(&JsValue::NULL, "").ok();
     }
 }
 
 /// Changes the address within the current entry, without an event.
 pub(crate) fn replace_fragment(fragment: &str) {
-    if let Some(window) = dom::window()
-        && let Ok(history) = window.history()
-    {
+    if let Some(history) = history() {
         history.replace_state_with_url(&history.state().unwrap_or(JsValue::NULL), "", Some(fragment)).ok();
     }
 }
@@ -48,14 +64,10 @@ pub(crate) fn navigate(fragment: &str) {
     }
 }
 
-/// The current entry's branch, if it has one.
-pub(crate) fn present() -> Option<BranchId> {
-    let state = dom::window()?.history().ok()?.state().ok()?.as_f64()?;
-    // This page only stores small integers there.
-    #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-    (state.fract() == 0.0 && (0.0..1e9).contains(&state)).then_some(BranchId(state as u32))
-}
-
-fn number(branch: BranchId) -> JsValue {
-    JsValue::from_f64(f64::from(branch.0))
+/// The current entry's visit, unless the lab hasn't shown that entry yet.
+pub(crate) fn present() -> Option<Visit> {
+    let state: Array = history()?.state().ok()?.dyn_into().ok()?;
+    #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the page has stored a `u32` there")]
+    let branch = BranchId(state.get(1).as_f64()? as u32);
+    Some(Visit { run_id: state.get(0).as_string()?, branch, fragment: state.get(2).as_string() })
 }

@@ -1,10 +1,10 @@
-//! Which runs the lab keeps in the browser. Unreadable runs don't count towards the limit, and only the user deletes them.
+//! The runs that the lab keeps in the browser. Only the user deletes one.
 
 use std::cell::{Cell, RefCell};
+use std::sync::atomic::{AtomicU32, Ordering};
 
 pub(crate) use replicarium_player::view::run_store::Entry;
-use replicarium_player::view::run_store::{Error, RUNS_LIMIT, RunStore};
-use replicarium_session::StoredBranches;
+use replicarium_player::view::run_store::{Error, RunStore};
 
 use crate::browser::tab;
 
@@ -41,21 +41,13 @@ impl Slot {
     }
 }
 
-/// Saves a run in place of this tab's previous version of it, and evicts old runs.
+/// Saves a run in place of this tab's previous version of it.
 pub(crate) async fn keep(slot: &Slot, title: String, branches: u32, bytes: &[u8]) -> Result<(), Error> {
     slot.leave_if_taken(bytes).await?;
     let at_ms = js_sys::Date::now();
     slot.known_at_ms.set(at_ms);
     tab::remember_saved_at(at_ms);
-    STORE.put(&Entry { id: slot.id(), title, branches, at_ms, is_unreadable: false }, Some(bytes)).await?;
-    for old in STORE.list().await?.into_iter().filter(|entry| !entry.is_unreadable).skip(RUNS_LIMIT) {
-        if STORE.load(&old.id).await?.is_some_and(|bytes| StoredBranches::read(&bytes).is_ok()) {
-            STORE.forget(&old.id).await?;
-        } else {
-            STORE.put(&Entry { is_unreadable: true, ..old }, None).await?;
-        }
-    }
-    Ok(())
+    STORE.put(&Entry { id: slot.id(), title, branches, at_ms, is_unreadable: false }, Some(bytes)).await
 }
 
 /// Keeps bytes that could not be read, and marks them in the list.
@@ -71,5 +63,10 @@ pub(crate) async fn keep_unreadable(id: &str, bytes: &[u8]) -> Result<(), Error>
 
 /// The ID of a new run. Native tests have no clock.
 pub(crate) fn new_id() -> String {
-    if cfg!(target_arch = "wasm32") { replicarium_player::view::run_store::new_id() } else { "native".to_owned() }
+    static COUNT: AtomicU32 = AtomicU32::new(0);
+    if cfg!(target_arch = "wasm32") {
+        replicarium_player::view::run_store::new_id()
+    } else {
+        COUNT.fetch_add(1, Ordering::Relaxed).to_string()
+    }
 }

@@ -78,7 +78,7 @@ pub(crate) fn Choose(Props { side, pick, scenario, settings, here, branches, var
                     <option value="" selected=true>{ "The cluster of an example…" }</option>
                     <>{ for Scenario::listed().iter().map(|(slug, title)| html! { <option key={*slug} value={*slug}>{ *title }</option> }) }</>
                 </select>
-                <>{ for saved.iter().map(cluster) }</>
+                <div class="saved-clusters">{ for saved.iter().map(cluster) }</div>
                 <h3>{ "Another run, with its own writes and faults" }</h3>
                 { run("here".to_owned(), here, "the current run", Pick::Here) }
                 <>{ for branches.iter().map(|(id, name)| run(format!("branch-{}", id.0), name, "a branch", Pick::Branch(*id))) }</>

@@ -102,8 +102,8 @@ impl ComparisonMode {
                 | RestartAct::WithSeed(_),
             )
             | Act::HashChanged
-            | Act::Branch(BranchAct::Switch(_) | BranchAct::Visit(_))
-            | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Fresh) => {
+            | Act::Branch(BranchAct::Switch(_))
+            | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Visit(_) | SavedRunsAct::Fresh) => {
                 self.close(out);
                 return Routing::Pass;
             }
@@ -197,7 +197,7 @@ impl ComparisonMode {
         if self.leads_to_run_a
             && let Some(run) = self.state.as_ref().and_then(|state| state.run(Side::A))
         {
-            out.send(Act::SavedRuns(SavedRunsAct::Begin(Box::new(run.clone()))));
+            out.start_entry(run.clone());
             out.pause();
             // A reload then opens that run too.
             let fragment = format!("#{}", run.to_link());

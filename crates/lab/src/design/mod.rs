@@ -9,9 +9,8 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::{Policy, ProtocolKind, counted};
 use replicarium_engine::sim::ZoneId;
-use replicarium_engine::world::Command;
 use replicarium_scenario::{Scenario, retrying_client, toml_string};
-use replicarium_session::{Session, command_label};
+use replicarium_session::Session;
 use replicarium_systems::{Configuration, System};
 
 const SLUG: &str = "my-cluster";
@@ -195,19 +194,4 @@ pub(crate) fn is_own(session: &Session) -> bool {
 /// Whether each file of a *New cluster* gets a group of its own. A database keeps all its files in one log.
 pub(crate) fn has_adjustable_files(session: &Session) -> bool {
     is_own(session) && session.description().has_leader() && session.scenario().system().is_none()
-}
-
-/// The name of a saved run. Several runs may have one title, so it also says what is in them and what was done last.
-pub(crate) fn entry_title(session: &Session) -> String {
-    let mut title = session.scenario().title.clone();
-    if is_own(session) {
-        title =
-            format!("{title}: {}, {}", session.settings().policy.files.title(), replicarium_table::summary(session));
-    }
-    // The summary already names the files that were written.
-    let is_news = |command: &Command| !is_own(session) || !matches!(*command.plain(), Command::Write { .. });
-    match session.commands()[..session.given()].last().filter(|timed| is_news(&timed.command)) {
-        Some(last) => format!("{title} (last action: {})", session.named(command_label(&last.command))),
-        None => title,
-    }
 }

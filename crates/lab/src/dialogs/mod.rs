@@ -8,6 +8,7 @@ pub(crate) mod host;
 pub(crate) mod modal;
 pub(crate) mod new_cluster;
 pub(crate) mod open;
+pub(crate) mod overwrite;
 pub(crate) mod partition;
 pub(crate) mod preview;
 pub(crate) mod scenario_file;

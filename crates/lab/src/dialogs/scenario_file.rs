@@ -6,7 +6,7 @@ use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
 use crate::act::candidate::Candidate;
-use crate::act::{Act, ImportAct, RestartAct};
+use crate::act::{Act, DroppedFile, ImportAct, RestartAct};
 use crate::dialogs::modal::Modal;
 
 pub(crate) fn draw(candidate: &Candidate, act: &Callback<Act>) -> Html {
@@ -28,7 +28,7 @@ fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -
             if let Some(note) = &candidate.note {
                 <p class="note">{ note }</p>
             }
-            <p class="note">{ "Opening it replaces the current run. You can also store it in the cluster as an ordinary file." }</p>
+            <p class="note">{ "Opening it starts another run. You can also store it in the cluster as an ordinary file." }</p>
             <div class="modal-actions">
                 { store(candidate, act) }
                 <button key="open" class="next" data-testid="scenario-open" onclick={open}>{ "Open the scenario" }</button>
@@ -61,11 +61,10 @@ fn error_dialog(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> H
 
 fn store(candidate: &Candidate, act: &Callback<Act>) -> Html {
     let act = act.clone();
-    let name = candidate.name.clone();
-    let content = candidate.content.clone();
+    let file = DroppedFile { name: candidate.name.clone(), content: candidate.content.clone() };
     let onclick = Callback::from(move |_: MouseEvent| {
         act.emit(Act::CloseDialog);
-        act.emit(Act::Store(name.clone(), content.clone()));
+        act.emit(Act::Import(ImportAct::Store(file.clone())));
     });
     html! { <button key="store" data-testid="scenario-store" {onclick}>{ "Store it as a file" }</button> }
 }

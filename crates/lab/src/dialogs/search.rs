@@ -21,10 +21,8 @@ pub(crate) fn button(locks: &Locks, act: &Callback<Act>) -> Html {
 
 pub(crate) fn draw(searched: &Searched, locks: &Locks, act: &Callback<Act>) -> Html {
     let watch = act.reform(|scenario| Act::Analysis(AnalysisAct::Watch(scenario)));
-    let fix = act.reform(|fixed: Rc<FixedRun>| {
-        let name = fixed.instruction.trim_end_matches('.').to_owned();
-        Act::Branch(BranchAct::StartFixed(Box::new(fixed.session.clone()), name))
-    });
+    let search = searched.clone();
+    let fix = act.reform(move |fixed: Rc<FixedRun>| Act::Branch(BranchAct::StartFixed(search.clone(), fixed)));
     let play_faults = |FaultsToPlay { at, faults, writes }| Act::Analysis(AnalysisAct::PlayFaults(at, faults, writes));
     let may_play = locks.on(&Act::Analysis(AnalysisAct::PlayFaults(Time::ZERO, Vec::new(), None))).is_none();
     let play = may_play.then(|| act.reform(play_faults));

@@ -15,6 +15,7 @@ pub(crate) use self::notification::{Notification, Toast};
 pub(crate) use self::open::{OnFailure, OnSuccess, OpenRequest, Trigger};
 pub(crate) use self::task::{Task, Timer};
 use crate::act::{Act, BranchAct, Dialog, PlaybackAct, SavedRunsAct};
+use crate::browser::history::HistoryChange;
 use crate::labels::Shared;
 use crate::time::timeline::Track;
 
@@ -101,7 +102,12 @@ impl Effects {
         self.send(Act::Playback(PlaybackAct::Pause));
     }
 
-    /// Plays another run. The current one remains as a branch.
+    /// Plays another scenario. The current runs remain as a saved run.
+    pub(crate) fn start_entry(&mut self, session: Session) {
+        self.send(Act::SavedRuns(SavedRunsAct::Begin(Box::new(session), HistoryChange::Push)));
+    }
+
+    /// Plays a rerun. The current run remains as a branch.
     pub(crate) fn start(&mut self, session: Session) {
         self.send(Act::Branch(BranchAct::Start(Box::new(session))));
     }

@@ -5,14 +5,16 @@ mod history;
 use gloo::file::Blob;
 use gloo::file::futures::read_as_bytes;
 use replicarium_engine::sim::Content;
+use replicarium_player::dropped::{free_name, is_taken};
 use replicarium_player::view::update::{self, Retry};
 use replicarium_scenario::Decoded;
+use replicarium_session::Session;
 
 use crate::act::candidate::Candidate;
 use crate::act::course::CourseAct;
-use crate::act::{Act, Dialog, ImportAct, RestartAct};
+use crate::act::{Act, Dialog, DroppedFile, ImportAct, RestartAct};
 use crate::browser::{dom, files};
-use crate::effect::Effects;
+use crate::effect::{Effect, Effects};
 
 #[derive(Default)]
 pub(crate) struct Importer {
@@ -25,7 +27,13 @@ impl Importer {
     }
 
     /// Returns whether to render.
-    pub(crate) fn update(&mut self, act: ImportAct, dialog: Option<&Dialog>, out: &mut Effects) -> bool {
+    pub(crate) fn update(
+        &mut self,
+        act: ImportAct,
+        session: &Session,
+        dialog: Option<&Dialog>,
+        out: &mut Effects,
+    ) -> bool {
         match act {
             ImportAct::DragOver(is_over) => return std::mem::replace(&mut self.is_dragging, is_over) != is_over,
             ImportAct::Drop(list) => {
@@ -34,6 +42,11 @@ impl Importer {
                         read(vec![file], |name, bytes| Act::Import(ImportAct::DropLoaded(name, bytes)), out);
                     }
                 }
+            }
+            ImportAct::Store(file) if is_taken(&file.name, &session.view()) => ask_to_overwrite(file, dialog, out),
+            ImportAct::Store(file) => out.push(Effect::SendAsUser(Act::Store(file.name, file.content))),
+            ImportAct::KeepBoth(file) => {
+                out.push(Effect::SendAsUser(Act::Store(free_name(&file.name, &session.view()), file.content)));
             }
             ImportAct::ChooseScenario => dom::click("#scenario-file"),
             ImportAct::ScenarioChosen(list) => {
@@ -82,8 +95,15 @@ fn open_dropped(name: String, bytes: &[u8], dialog: Option<&Dialog>, out: &mut E
     } else if let Some(candidate) = Candidate::dropped(&name, bytes) {
         present(candidate, dialog, out);
     } else {
-        out.send(Act::Store(name, Content::new(bytes)));
+        out.send(Act::Import(ImportAct::Store(DroppedFile { name, content: Content::new(bytes) })));
     }
+}
+
+/// The files of one drop arrive one by one, and share the question.
+fn ask_to_overwrite(file: DroppedFile, dialog: Option<&Dialog>, out: &mut Effects) {
+    let mut files = if let Some(Dialog::Overwrite(files)) = dialog { files.clone() } else { Vec::new() };
+    files.push(file);
+    out.send(Act::Open(Dialog::Overwrite(files)));
 }
 
 /// Runs a chosen scenario file, or shows its error.
@@ -93,7 +113,9 @@ fn open_chosen(name: String, bytes: &[u8], dialog: Option<&Dialog>, out: &mut Ef
     }
     let candidate = Candidate::chosen(name, bytes);
     match candidate.read {
-        Ok(scenario) => out.send(Act::Restart(RestartAct::FromChosenFile { scenario, note: candidate.note })),
+        Ok(scenario) => {
+            out.push(Effect::SendAsUser(Act::Restart(RestartAct::FromChosenFile { scenario, note: candidate.note })));
+        }
         Err(_) => present(candidate, dialog, out),
     }
 }

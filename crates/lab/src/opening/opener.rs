@@ -9,8 +9,9 @@ use yew::prelude::*;
 use super::{Pending, Slice, error_message};
 use crate::act::compare::Move;
 use crate::act::course::CourseAct;
-use crate::act::{Act, Dialog, OpeningAct};
-use crate::browser::{dom, history};
+use crate::act::{Act, BranchAct, Dialog, OpeningAct};
+use crate::browser::dom;
+use crate::browser::history::HistoryChange;
 use crate::effect::{Effect, Effects, Notification, OnFailure, OnSuccess, OpenRequest, Trigger};
 use crate::header;
 
@@ -128,10 +129,10 @@ impl Rollback {
         match self.trigger {
             Trigger::Page => {}
             Trigger::Link => {
-                history::clear_link(branches.current());
+                out.send(Act::Branch(BranchAct::RecordVisit(HistoryChange::ClearLink)));
                 out.schedule_save();
             }
-            Trigger::History => history::replace(branches.current()),
+            Trigger::History => out.send(Act::Branch(BranchAct::RecordVisit(HistoryChange::ClearLink))),
             Trigger::Exercise => out.send(Act::Course(CourseAct::Map)),
         }
     }

@@ -7,9 +7,8 @@ use std::sync::Arc;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Opening, Session};
 
-use crate::act::{Act, RestartAct, SavedRunsAct};
+use crate::act::RestartAct;
 use crate::course::locks::Locks;
-use crate::design;
 use crate::effect::{Effect, Effects};
 
 /// `original_seed` is the scenario's seed before a variation set its own.
@@ -18,8 +17,7 @@ pub(crate) fn update(act: RestartAct, session: &Session, original_seed: u64, loc
         RestartAct::BuiltIn(slug) => {
             if let Some(scenario) = Scenario::by_slug(&slug) {
                 let opening = Opening::new(scenario, session.seed());
-                let start = starter(session);
-                out.open(scenario.title(), opening, move |opened, out| start(opened.session, out));
+                out.open(scenario.title(), opening, |opened, out| out.start_entry(opened.session));
             }
         }
         RestartAct::WithSeed(seed) => {
@@ -37,13 +35,13 @@ pub(crate) fn update(act: RestartAct, session: &Session, original_seed: u64, loc
             out.open("the new cluster", Opening::new(&scenario, session.seed()), |opened, out| {
                 out.push(Effect::HideDialog);
                 out.push(Effect::HidePolicyEditor);
-                start_entry(opened.session, out);
+                out.start_entry(opened.session);
                 out.push(Effect::ShowNewCluster);
                 out.focus("[data-testid=write-open]");
             });
         }
-        RestartAct::FromFile(scenario) => from_file(&scenario, None, starter(session), out),
-        RestartAct::FromChosenFile { scenario, note } => from_file(&scenario, note, starter(session), out),
+        RestartAct::FromFile(scenario) => from_file(&scenario, None, out),
+        RestartAct::FromChosenFile { scenario, note } => from_file(&scenario, note, out),
         RestartAct::Variation(number) => match session.scenario().varied(number) {
             Ok(scenario) => variation(scenario, original_seed, out),
             Err(error) => out.error(format!("This can't be tried here: {}.", error.message)),
@@ -54,24 +52,13 @@ pub(crate) fn update(act: RestartAct, session: &Session, original_seed: u64, loc
     }
 }
 
-type Start = fn(Session, &mut Effects);
-
-/// Another scenario never shares the saved entry of the user's own design.
-fn starter(present: &Session) -> Start {
-    if design::is_own(present) { start_entry } else { |session, out| out.start(session) }
-}
-
-fn start_entry(session: Session, out: &mut Effects) {
-    out.send(Act::SavedRuns(SavedRunsAct::Begin(Box::new(session))));
-}
-
-fn from_file(scenario: &Arc<Scenario>, note: Option<String>, start: Start, out: &mut Effects) {
+fn from_file(scenario: &Arc<Scenario>, note: Option<String>, out: &mut Effects) {
     let advice = scenario.advice().map_or_default(|advice| format!(" It uses an older format: {advice}."));
     let message = format!("Now running the scenario from {}.{advice}", scenario.file_name());
     out.open(scenario.title(), Opening::new(scenario, scenario.seed), move |opened, out| {
         let chaos = opened.session.chaos_notice(opened.session.scenario().until);
         out.push(Effect::HideDialog);
-        start(opened.session, out);
+        out.start_entry(opened.session);
         out.push(Effect::ShowFirstStep);
         out.info([Some(message), note, chaos].into_iter().flatten().collect::<Vec<_>>().join(" "));
     });

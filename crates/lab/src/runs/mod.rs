@@ -14,7 +14,9 @@ use replicarium_table::verdicts::Verdicts;
 
 use self::summaries::Summaries;
 use crate::act::{Act, BranchAct};
-use crate::browser::{crash, history};
+use crate::browser::crash;
+use crate::browser::history::{self, HistoryChange, Visit};
+use crate::design;
 use crate::effect::{Effect, Effects, Notification, Trigger};
 use crate::labels::{self, Shared};
 use crate::time::outcome::BranchOutcome;
@@ -42,6 +44,8 @@ pub(crate) fn default_branches() -> Branches {
 }
 
 pub(crate) struct Runs {
+    /// The saved run that the branches belong to.
+    id: String,
     branches: Branches,
     /// The lab's own runs, during an exercise.
     suspended: Option<Branches>,
@@ -51,10 +55,31 @@ pub(crate) struct Runs {
 }
 
 impl Runs {
-    pub(crate) fn new(branches: Branches) -> Self {
+    pub(crate) fn new(id: String, branches: Branches) -> Self {
         crash::remember(branches.session().to_link());
-        history::replace(branches.current());
-        Self { branches, suspended: None, summaries: Summaries::default(), tree: Shared::new(Vec::new()) }
+        let runs =
+            Self { id, branches, suspended: None, summaries: Summaries::default(), tree: Shared::new(Vec::new()) };
+        runs.record_visit(HistoryChange::Replace);
+        runs
+    }
+
+    pub(crate) fn id(&self) -> &str {
+        &self.id
+    }
+
+    /// What the browser's history needs to return here.
+    pub(crate) fn visit(&self) -> Visit {
+        let session = self.session();
+        let fragment = || {
+            let first = Scenario::free_play();
+            let is_first = **session.scenario() == first && session.seed() == first.seed;
+            if is_first { String::new() } else { session.to_link() }
+        };
+        Visit {
+            run_id: self.id.clone(),
+            branch: self.branches.current(),
+            fragment: self.branches.is_untouched().then(fragment),
+        }
     }
 
     pub(crate) fn branches(&self) -> &Branches {
@@ -104,6 +129,8 @@ impl Runs {
             BranchAct::Undo => self.turn(Turn::Undo, false, out),
             BranchAct::Redo => self.turn(Turn::Redo, false, out),
             BranchAct::Switch(branch) => self.turn(Turn::To(branch), true, out),
+            // The branch has been deleted or undone since.
+            BranchAct::Visit(branch) if self.name(branch).is_none() => self.record_visit(HistoryChange::Replace),
             BranchAct::Visit(branch) => {
                 self.turn(Turn::To(branch), false, out);
                 out.push(Effect::SetTrigger(Trigger::History));
@@ -125,33 +152,34 @@ impl Runs {
                 }
             }
             BranchAct::Start(session) => {
-                if self.begin(*session, timeline, out) {
-                    self.push_history();
+                let name = naming::branch_name(self.session(), &session);
+                let original = self.session().clone();
+                if self.begin(*session, &name, original, timeline, out) {
                     // The button that started it may be gone.
                     out.focus_if_lost("[data-testid=play]");
                 }
             }
-            BranchAct::StartFixed(session, name) => {
-                if self.begin_named(*session, &name, timeline, out) {
-                    self.push_history();
+            BranchAct::StartFixed(searched, fixed) => {
+                let name = fixed.instruction.trim_end_matches('.');
+                if self.begin(fixed.session.clone(), name, searched.session().clone(), timeline, out) {
                     out.pause();
                 }
             }
-            BranchAct::StartLinked(session) => {
-                if self.begin(*session, timeline, out) {
-                    history::replace(self.branches.current());
+            BranchAct::ReplaceAll { id, branches, history } => {
+                if history == HistoryChange::Push {
+                    self.record_visit(HistoryChange::Replace);
                 }
-            }
-            BranchAct::ReplaceAll(branches) => {
+                self.id = id;
                 self.replace(*branches);
                 out.pause();
                 out.push(Effect::RunReplaced);
-                history::push(self.branches.current());
+                out.focus_if_lost("[data-testid=play]");
+                self.record_visit(history);
             }
             BranchAct::Fork(command) => {
                 report(self.apply_with(|branches| Ok(vec![branches.apply_aside(command)?]), timeline, out), out);
             }
-            BranchAct::PushHistory => self.push_history(),
+            BranchAct::RecordVisit(change) => self.record_visit(change),
         }
     }
 
@@ -246,20 +274,22 @@ impl Runs {
         std::mem::replace(&mut self.branches, branches)
     }
 
-    /// Plays a run as a new branch; returns whether that worked.
-    fn begin(&mut self, session: Session, timeline: &Timeline, out: &mut Effects) -> bool {
-        let name = naming::branch_name(self.session(), &session);
-        self.begin_named(session, &name, timeline, out)
-    }
-
-    fn begin_named(&mut self, session: Session, name: &str, timeline: &Timeline, out: &mut Effects) -> bool {
+    /// Plays a rerun of `original` as a new branch; returns whether that worked.
+    fn begin(&mut self, rerun: Session, name: &str, original: Session, timeline: &Timeline, out: &mut Effects) -> bool {
         self.summaries.remember_current(&self.branches, timeline);
-        let has_begun = report(self.branches.begin(session, name), out).is_some();
-        if has_begun {
-            out.push(Effect::RunReplaced);
-            out.play();
+        if report(self.branches.begin(rerun, name), out).is_none() {
+            return false;
         }
-        has_begun
+        // A search's find has steps of its own.
+        let is_new_find = design::is_find(self.session().scenario()) && !design::is_find(original.scenario());
+        if !self.is_attempt() && !is_new_find {
+            let rerun = self.session().clone();
+            out.dom(move || share::carry_captions(&original, &rerun));
+        }
+        self.record_visit(HistoryChange::Push);
+        out.push(Effect::RunReplaced);
+        out.play();
+        true
     }
 
     fn delete(&mut self, branch: BranchId, out: &mut Effects) {
@@ -310,14 +340,14 @@ impl Runs {
             out.info(message);
         }
         if is_new_visit {
-            self.push_history();
+            self.record_visit(HistoryChange::Push);
         }
     }
 
-    /// Adds a browser history entry, except in an exercise, which keeps its own address.
-    fn push_history(&self) {
+    /// An exercise keeps its own address.
+    fn record_visit(&self, change: HistoryChange) {
         if !self.is_attempt() {
-            history::push(self.branches.current());
+            history::record(&self.visit(), change);
         }
     }
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_session::{Branch, BranchId, Branches, Fork, Opening};
 
+use super::ROOT_BRANCH_NAME;
 use super::summary::{BranchScan, BranchSummary, Progress};
 use crate::act::{Act, BranchAct};
 use crate::browser::slice;
@@ -57,8 +58,8 @@ impl Summaries {
     }
 
     pub(super) fn rows(&self, branches: &Branches) -> Vec<BranchRow> {
-        let family = branches.family();
-        if family.len() < 2 { Vec::new() } else { family.iter().map(|branch| self.row(branches, branch)).collect() }
+        let list = branches.list();
+        if list.len() < 2 { Vec::new() } else { list.iter().map(|branch| self.row(branches, branch)).collect() }
     }
 
     fn row(&self, branches: &Branches, branch: &Branch) -> BranchRow {
@@ -68,9 +69,12 @@ impl Summaries {
             Fork::At { branch: parent, at } => Some((parent, at)),
             Fork::Root | Fork::Anew { .. } => None,
         };
+        // Earlier releases saved several scenarios in one run.
+        let is_original_of_another =
+            branch.name == ROOT_BRANCH_NAME && branches.family().iter().all(|related| related.id != branch.id);
         BranchRow {
             id: branch.id,
-            name: branch.name.clone(),
+            name: if is_original_of_another { branch.run.scenario.title.clone() } else { branch.name.clone() },
             is_current,
             fork,
             start: summary.map_or(branches.session().start(), |summary| summary.start),
@@ -80,7 +84,7 @@ impl Summaries {
         }
     }
 
-    /// A related branch whose outcome is still unknown.
+    /// A branch whose outcome is still unknown.
     fn next_to_scan(&self, branches: &Branches) -> Option<Branch> {
         let is_known = |branch: &Branch| {
             self.known
@@ -90,7 +94,7 @@ impl Summaries {
         let current = branches.current();
         let is_open = |branch: &Branch| branch.id != current || branch.run.now < branch.run.end;
         let can_be_run = |branch: &Branch| !self.failed.contains(&branch.id);
-        branches.family().into_iter().find(|branch| is_open(branch) && can_be_run(branch) && !is_known(branch))
+        branches.list().into_iter().find(|branch| is_open(branch) && can_be_run(branch) && !is_known(branch))
     }
 
     pub(super) fn schedule_scan(&self, branches: &Branches, out: &mut Effects) {

@@ -1,9 +1,13 @@
 //! The list of the runs saved in this browser.
 
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::{Act, SavedRunList, SavedRunsAct};
 use crate::browser::saved_runs::Entry;
+
+/// A longer list gets a search field.
+const SHORT_LIST: usize = 6;
 
 pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
     let body = match kept {
@@ -14,16 +18,47 @@ pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
         SavedRunList::List(entries, own) if entries.is_empty() => {
             html! { <p key="none" class="note" data-own={own.clone()}>{ "No saved runs yet." }</p> }
         }
-        SavedRunList::List(entries, own) => html! {
-            <ul key="list" class="kept-runs">
-                { for entries.iter().map(|entry| row(entry, entry.id == *own, act)) }
-            </ul>
-        },
+        SavedRunList::List(entries, own) => {
+            html! { <RunList key="list" entries={entries.clone()} own={own.clone()} act={act.clone()} /> }
+        }
     };
     html! {
         <>
             { body }
-            <p key="note" class="note">{ "They are saved in this browser, and never uploaded. Each cluster of your own has an entry. Examples are branches of one entry, until you start afresh." }</p>
+            <p key="note" class="note">{ "They stay in this browser until you delete them, and are never uploaded." }</p>
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct Props {
+    entries: Vec<Entry>,
+    /// The ID of this tab's run.
+    own: String,
+    act: Callback<Act>,
+}
+
+#[component]
+fn RunList(Props { entries, own, act }: &Props) -> Html {
+    let query = use_state(String::new);
+    let is_match = |entry: &&Entry| {
+        let text = format!("{} {}", entry.title, entry.date()).to_lowercase();
+        query.split_whitespace().all(|word| text.contains(word))
+    };
+    let rows: Vec<Html> = entries.iter().filter(is_match).map(|entry| row(entry, entry.id == *own, act)).collect();
+    let has_field = entries.len() > SHORT_LIST || !query.is_empty();
+    let count = format!("{} of {}", rows.len(), entries.len());
+    let oninput =
+        move |event: InputEvent| query.set(event.target_unchecked_into::<HtmlInputElement>().value().to_lowercase());
+    html! {
+        <>
+            if has_field {
+                <div class="kept-search">
+                    <input type="search" aria-label="Search your runs" placeholder="Name, file or date" data-testid="run-search" {oninput} />
+                    <small role="status">{ count }</small>
+                </div>
+            }
+            <ul class="kept-runs">{ for rows.into_iter() }</ul>
         </>
     }
 }

@@ -15,9 +15,6 @@ const ENTRIES: &str = "runs";
 const BYTES: &str = "bytes";
 const VERSION: u32 = 1;
 
-/// The most runs to keep in one store; the least recently used is evicted first.
-pub const RUNS_LIMIT: usize = 30;
-
 /// One database of runs.
 #[derive(Clone, Copy, Debug)]
 pub struct RunStore {

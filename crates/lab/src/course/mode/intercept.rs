@@ -4,7 +4,7 @@ use replicarium_session::Session;
 
 use super::time_limits::TimeLimits;
 use super::{CourseMode, files};
-use crate::act::{Act, BranchAct, Dialog, ImportAct, PlaybackAct, RestartAct, Routing, SavedRunsAct};
+use crate::act::{Act, Dialog, ImportAct, PlaybackAct, RestartAct, Routing, SavedRunsAct};
 use crate::course::locks::{exercise_lock, is_command};
 use crate::course::opened::Opened;
 use crate::effect::Effects;
@@ -46,7 +46,7 @@ fn in_exercise(act: &Act, opened: &Opened, session: &Session, is_playing: bool, 
             files::read(None, list.clone(), out);
         }
         // Browser navigation also changes the address, which is handled separately.
-        Act::Branch(BranchAct::Visit(_)) => return Routing::IGNORED,
+        Act::SavedRuns(SavedRunsAct::Visit(_)) => return Routing::IGNORED,
         _ => match exercise_lock(opened, act) {
             Some(reason) => out.error(reason),
             None if is_command(act) => return limits.check_command(opened.step, out),
@@ -60,8 +60,13 @@ fn in_exercise(act: &Act, opened: &Opened, session: &Session, is_playing: bool, 
 fn leaves(act: &Act) -> bool {
     matches!(
         act,
-        Act::Restart(RestartAct::BuiltIn(_) | RestartAct::FromFile(_) | RestartAct::WithSeed(_))
-            | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Fresh)
+        Act::Restart(
+            RestartAct::BuiltIn(_)
+                | RestartAct::FromFile(_)
+                | RestartAct::FromChosenFile { .. }
+                | RestartAct::NewCluster(_)
+                | RestartAct::WithSeed(_)
+        ) | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Fresh)
     )
 }
 

@@ -212,7 +212,7 @@ impl CourseMode {
         }
         self.close(session, out);
         if is_new_visit || addressed(&dom::fragment()).is_some() {
-            out.send(Act::Branch(BranchAct::PushHistory));
+            out.send(Act::Branch(BranchAct::RecordVisit(history::HistoryChange::Push)));
         }
         out.later(Act::Measure);
     }

@@ -216,6 +216,7 @@ impl Lab {
             Dialog::Partition => html! { <PartitionDialog key="partition" {view} {act} /> },
             Dialog::History(source) => html! { <HistoryDialog key="history" source={source.clone()} {act} /> },
             Dialog::Backup(question) => dialogs::backup::draw(question, &act),
+            Dialog::Overwrite(files) => dialogs::overwrite::draw(files, &act),
             Dialog::Why => self.analyses.view_why(&act),
             Dialog::Search(searched) => dialogs::search::draw(searched, &self.course.locks(), &act),
             Dialog::Share { page, host, run, .. } => {

@@ -15,8 +15,8 @@ use super::InitialRuns;
 use crate::act::spacetime::{SpaceTimeAct, View};
 use crate::act::{Act, Routing};
 use crate::analyses::Analyses;
-use crate::browser::dom;
 use crate::browser::ticker::Ticker;
+use crate::browser::{dom, history};
 use crate::card::panel::StoryPanel;
 use crate::compare::mode::ComparisonMode;
 use crate::compare::state::ComparisonState;
@@ -96,7 +96,7 @@ pub(super) struct Lab {
 impl Lab {
     pub(super) fn new(initial: InitialRuns, act: Callback<Act>) -> Self {
         let out = &mut Effects::default();
-        let runs = Runs::new(initial.runs.take().unwrap_or_else(runs::default_branches));
+        let runs = Runs::new(initial.id.clone(), initial.runs.take().unwrap_or_else(runs::default_branches));
         let monitor = Monitor::new(runs.session());
         let settings = ViewSettings::load();
         let linked_view =
@@ -147,6 +147,9 @@ impl Lab {
             out.info("The page has reloaded to get its newest version. Open your file or saved run again.");
         }
         let has_pending_link = retry == Retry::Link && initial.is_restored;
+        if has_pending_link {
+            history::forget_visit();
+        }
         let fragment = dom::fragment();
         if has_pending_link || course::addressed(&fragment).is_some() || fragment.starts_with(route::COMPARISON) {
             out.later(Act::HashChanged);

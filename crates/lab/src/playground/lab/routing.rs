@@ -65,7 +65,7 @@ impl Lab {
             Act::Frame(at_ms) => render = self.frame(at_ms),
             Act::IndexSlice => render = self.index_slice(out),
             Act::Verdicts => render = self.try_verdicts(),
-            Act::HashChanged => render = self.visit(&dom::fragment()),
+            Act::HashChanged => self.visit(&dom::fragment()),
             Act::Playback(act) => {
                 let limit = self.course.next_pause(session);
                 self.playback.update(act, self.runs.session_mut(), limit, out);
@@ -75,7 +75,7 @@ impl Lab {
             Act::Opening(OpeningAct::Slice) => render = self.opener.slice(self.runs.branches(), dialog, &self.act, out),
             Act::Opening(OpeningAct::Cancel) => self.opener.cancel(self.runs.branches(), out),
             Act::SavedRuns(act) => self.saved_runs.update(act, &self.runs, dialog, out),
-            Act::Import(act) => render = self.importer.update(act, dialog, out),
+            Act::Import(act) => render = self.importer.update(act, session, dialog, out),
             // Only the lab's own page offers these.
             Act::Export(_) | Act::Analysis(_) | Act::Compare(_) | Act::Share(_) => {
                 render = LAB.get().is_some_and(|part| (part.route)(self, act, out));
@@ -157,18 +157,19 @@ impl Lab {
         true
     }
 
-    pub(super) fn visit(&mut self, fragment: &str) -> bool {
+    pub(super) fn visit(&mut self, fragment: &str) {
         let out = &mut Effects::default();
         let is_in_course = self.course.visit(fragment, self.runs.session(), out);
         self.perform_all(out);
         // Without the lab's page, the address is visited again once that has arrived.
-        let render = is_in_course
+        let is_taken = is_in_course
             || LAB
                 .get()
-                .is_none_or(|part| (part.visit_comparison)(&mut self.comparison, fragment, self.runs.branches(), out))
-            || link::follow(fragment, self.runs.session(), out);
+                .is_none_or(|part| (part.visit_comparison)(&mut self.comparison, fragment, self.runs.branches(), out));
+        if !is_taken {
+            link::follow(fragment, &self.runs, out);
+        }
         self.perform_all(out);
-        render
     }
 
     fn export(&mut self, act: ExportAct, out: &mut Effects) -> bool {

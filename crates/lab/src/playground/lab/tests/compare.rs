@@ -14,6 +14,7 @@ use crate::act::{Act, AnalysisAct, Dialog, PolicyAct};
 use crate::compare::state::ComparisonState;
 use crate::design::{self, Design, Software};
 use crate::playground::lab::Lab;
+use crate::saved_runs::entry_title;
 
 fn new_cluster(keyword: &str, servers: usize) -> Lab {
     let design = Design { software: Software::from_keyword(keyword).unwrap(), servers, zones: 3 };
@@ -146,7 +147,7 @@ fn any_saved_cluster_meets_the_writes_and_faults_of_the_other_run() {
     for software in Software::protocols().chain(Software::databases()) {
         let saved = new_cluster(software.keyword(), 5.clamp(*software.servers().start(), *software.servers().end()));
         let bytes = saved.runs.branches().to_bytes();
-        lab.send(Act::Compare(Move::SavedRead(Side::B, design::entry_title(saved.runs.session()), Ok(bytes))));
+        lab.send(Act::Compare(Move::SavedRead(Side::B, entry_title(saved.runs.branches()), Ok(bytes))));
         assert!(comparison(&lab).labels()[1].starts_with(&software.title()), "{:?}", comparison(&lab).labels());
         assert_same_actions(&lab);
     }
@@ -256,5 +257,5 @@ fn a_watched_find_leads_back_to_its_search() {
 
 #[test]
 fn saved_runs_with_the_same_files_differ_by_their_last_action() {
-    assert!(design::entry_title(with_a_loss().runs.session()).ends_with("with orders.txt (last action: kill S1)"));
+    assert!(entry_title(with_a_loss().runs.branches()).ends_with("with orders.txt (last action: kill S1)"));
 }

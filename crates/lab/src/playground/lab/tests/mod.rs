@@ -5,4 +5,5 @@ mod course;
 mod driver;
 mod new_cluster;
 mod runs;
+mod saved_runs;
 mod table;

@@ -10,8 +10,9 @@ use replicarium_session::analysis::Remedies;
 use replicarium_table::backup_task::BackupTask;
 
 use crate::act::{Act, Dialog, Draft, PlaybackAct, RestartAct};
-use crate::design::{self, Design, Software};
+use crate::design::{Design, Software};
 use crate::playground::lab::Lab;
+use crate::saved_runs::entry_title;
 use crate::time::speed::DEFAULT_SPEED;
 
 fn empty(keyword: &str) -> Lab {
@@ -19,7 +20,7 @@ fn empty(keyword: &str) -> Lab {
     Lab::with_session(Session::new(&Arc::new(design.scenario("Ann's \"shop\"").unwrap()), 61))
 }
 
-fn with_a_file(keyword: &str) -> Lab {
+pub(super) fn with_a_file(keyword: &str) -> Lab {
     let mut lab = empty(keyword);
     lab.send(Act::Store("a.txt".to_owned(), Content::new(b"Hello")));
     lab.play_for(2_000);
@@ -32,7 +33,8 @@ fn row(lab: &Lab) -> LedgerRow {
 
 #[test]
 fn its_saved_entry_has_its_name() {
-    assert!(design::entry_title(with_a_file("raft").runs.session()).starts_with("Ann's \"shop\": Raft"));
+    assert_eq!(entry_title(with_a_file("raft").runs.branches()), "Ann's \"shop\": Raft, 3 servers with a.txt");
+    assert_eq!(entry_title(empty("postgresql").runs.branches()), "Ann's \"shop\": PostgreSQL, 3 servers");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::Command;
 use replicarium_scenario::Scenario;
-use replicarium_session::{Session, Stop};
+use replicarium_session::{Session, Stop, command_label};
 
 use crate::act::compare::Move;
 use crate::act::spacetime::{SpaceTimeAct, View};
@@ -52,6 +52,21 @@ fn a_dropped_file_is_written_and_its_outcome_is_reported() {
     lab.play_for(500);
     lab.press(PlaybackAct::Pause);
     assert!(lab.notifications.toast().unwrap().text.contains("new.txt"));
+}
+
+#[test]
+fn a_dropped_file_asks_before_it_replaces_another() {
+    let mut lab = Lab::with_scenario("at-work");
+    for name in ["notes.txt", "new.txt", "new.txt"] {
+        lab.send(Act::Import(ImportAct::DropLoaded(name.to_owned(), Ok(b"text".to_vec()))));
+    }
+    let Some(Dialog::Overwrite(files)) = lab.dialogs.current().cloned() else { panic!("nothing is asked") };
+    for file in files {
+        lab.send(Act::Import(ImportAct::KeepBoth(file)));
+    }
+    let actions: Vec<String> =
+        lab.runs.session().commands().iter().map(|timed| command_label(&timed.command)).collect();
+    assert_eq!(actions, ["write new.txt", "write notes (2).txt", "write new (2).txt"]);
 }
 
 #[test]
