@@ -13,7 +13,7 @@ use yew::prelude::*;
 use self::consent::{Choice, Consent};
 pub(super) use self::links::site;
 pub use self::props::{Host, Page, Props, RunSnapshot, SharedComparison};
-pub use self::storage::{edited_steps, keep_undone};
+pub use self::storage::{carry_captions, edited_steps, keep_undone};
 use super::copy_field::Field;
 
 /// The content of a dialog.
