@@ -1,6 +1,5 @@
 //! Bit rot: a copy whose checksum is wrong is not served, and is replaced from the log or by another member.
 
-
 use super::mutation::{Mutation, broken};
 use super::{Answer, Change, Copy, FileMap, Identity, Note, Out, Protocol, Snapshot};
 use crate::sim::{FileId, NodeId, OperationId, ServerId};

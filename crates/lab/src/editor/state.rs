@@ -284,10 +284,8 @@ impl EditorState {
     }
 
     fn open(&mut self, file: &str, bytes: &[u8]) -> Result<(), String> {
-        let decoded = crate::text_file::decode(file, bytes)?;
-        let draft = Draft::open(file, &decoded.text)?;
-        let note = decoded.note(file).map_or_default(|note| format!(" {note}."));
-        self.replace(draft, &format!("Opened {file}.{note}"));
+        let text = replicarium_scenario::decode_text(file, bytes).map_err(|error| error.to_string())?;
+        self.replace(Draft::open(file, &text)?, &format!("Opened {file}."));
         Ok(())
     }
 
