@@ -1,5 +1,5 @@
 # Publishes a commit whose tests have passed in ci.yml. The default branch goes to GitHub Pages with its npm tarball.
-# A tag such as v0.1.0 becomes a release with the binaries, the npm tarball and the SCORM packages.
+# A tag such as v0.1.1 becomes a release with the binaries, the npm tarball and the SCORM packages.
 # To enable Pages, choose "GitHub Actions" as the source under Settings > Pages.
 name: release
 

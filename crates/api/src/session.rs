@@ -500,7 +500,7 @@ pub fn scenarios() -> Result<JsValue, Error> {
     guarded(|| to_js(&Scenario::all().iter().map(|scenario| ScenarioReport::from(&**scenario)).collect::<Vec<_>>()))
 }
 
-/// The version of the package, as in `0.1.0`.
+/// The version of the package, as in `0.1.1`.
 #[wasm_bindgen]
 #[must_use]
 pub fn version() -> String {

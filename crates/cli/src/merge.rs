@@ -54,7 +54,7 @@ pub fn merge(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
             return Ok(ExitStatus::BadInput);
         }
     };
-    if job.engine != ENGINE_VERSION {
+    if !replicarium_session::is_this_engine(&job.engine) {
         let engine = quoted(&job.engine);
         host.note(&format!("another engine ({engine}) wrote these parts, so their runs may play differently now"));
     }

@@ -50,9 +50,10 @@ fn text(name: &str) -> String {
     fs::read_to_string(fixture(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-/// Asserts that a notice names `engine`, or that there is no notice if `engine` is the current one.
+/// Asserts that a notice names `engine`, or that there is no notice if `engine` has the current digest.
 fn assert_notice_names(notice: Option<String>, engine: &str) {
-    assert_eq!(notice.map(|notice| notice.contains(engine)), (ENGINE_VERSION != engine).then_some(true));
+    let has_same_digest = ENGINE_VERSION.split('+').nth(1) == engine.split('+').nth(1);
+    assert_eq!(notice.map(|notice| notice.contains(engine)), (!has_same_digest).then_some(true));
 }
 
 /// A moment of a recorded run, this long after its start.

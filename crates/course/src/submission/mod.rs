@@ -186,7 +186,7 @@ impl Submission {
     /// A one-line warning if it was made with another engine version. It is still graded.
     #[must_use]
     pub fn engine_notice(&self) -> Option<String> {
-        (self.engine != ENGINE_VERSION).then(|| {
+        (!replicarium_session::is_this_engine(&self.engine)).then(|| {
             format!(
                 "This submission was made with version {} of the engine and is graded with {ENGINE_VERSION}, so its \
                  run may play differently.",

@@ -53,7 +53,7 @@ pub use live_chaos::ChaosTally;
 pub(crate) use opening::Waits;
 pub use opening::{Doing, HEADLESS_TITLE, Opened, Opening, OpeningError};
 pub use promise::ConsistencyPromise;
-pub use recording::ENGINE_VERSION;
+pub use recording::{ENGINE_VERSION, is_this_engine};
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Command, CommandError, World, WorldSettings};

@@ -7,6 +7,13 @@ use replicarium_engine::text::shortened;
 /// traces. A test fails until the digest matches them.
 pub const ENGINE_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+d6fe5159");
 
+/// Whether a stored engine's version has this engine's digest. The package's version alone changes no run.
+#[must_use]
+pub fn is_this_engine(version: &str) -> bool {
+    let digest = |version| str::split_once(version, '+').map(|(_, digest)| digest);
+    digest(version) == digest(ENGINE_VERSION)
+}
+
 /// The engine that recorded a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) enum RecordedBy {
@@ -21,7 +28,7 @@ impl RecordedBy {
     pub fn from_name(name: Option<String>) -> Self {
         match name {
             None => Self::Unnamed,
-            Some(name) if name == ENGINE_VERSION => Self::ThisEngine,
+            Some(name) if is_this_engine(&name) => Self::ThisEngine,
             Some(name) => Self::Other(name),
         }
     }
