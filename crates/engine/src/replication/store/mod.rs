@@ -249,7 +249,7 @@ impl Store {
 
     /// Replaces everything with a full copy.
     pub fn install(&mut self, snapshot: Snapshot) {
-        self.base = snapshot.into();
+        self.base = snapshot;
         self.files = self.base.files.clone();
         self.log.clear();
         self.newest = None;

@@ -130,7 +130,7 @@ fn a_restart_keeps_the_voters_of_the_snapshot() {
 fn a_corrupt_snapshot_does_not_replace_an_intact_copy() {
     let mut follower = follower(&[1], plain());
     let mut snapshot = snapshot(place(1, 5));
-    Arc::make_mut(&mut snapshot.state.files).insert(FILE, corrupt_copy(place(1, 1)));
+    snapshot.state.files.insert(FILE, corrupt_copy(place(1, 1)));
     follower.receive(S2, install(1, snapshot));
     assert_eq!(latest(&follower), Some(&update(place(1, 1)).copy()));
 }

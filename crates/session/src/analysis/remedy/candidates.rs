@@ -1,5 +1,6 @@
 //! The changes of a design that are worth trying against one trouble, and the design with some of them.
 
+use replicarium_engine::replication::ControlRemedy;
 use std::sync::Arc;
 
 use replicarium_engine::check::LostWrite;
@@ -257,7 +258,7 @@ impl Design {
 fn instruction(changes: &[RemedyChange], scenario: &Scenario) -> String {
     let is_automatic = scenario.settings.policy.control.failover == Failover::Automatic;
     let describe = |change: &RemedyChange| match *change {
-        RemedyChange::AutomaticFailover if is_automatic => {
+        RemedyChange::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover)) if is_automatic => {
             "promote no server by hand, and rely on automatic failover".to_owned()
         }
         change => change.describe(),

@@ -8,6 +8,7 @@
 //!   simulator's own settings only if the scenario has set that setting itself. The exception is a switch from manual
 //!   to automatic failover, which can be proposed against an outage, because tools such as Patroni provide it.
 
+use replicarium_engine::replication::{ControlRemedy, PolicyRemedy};
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_systems::{Configuration, Safeguard};
@@ -54,7 +55,7 @@ pub(super) fn sets(
             false
         }
         // Another program provides it, as Patroni does for PostgreSQL.
-        &RemedyChange::AutomaticFailover if !trouble.is_loss() => true,
+        RemedyChange::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover)) if !trouble.is_loss() => true,
         _ => change.rule().is_none_or(|rule| named.iter().any(|(key, _)| is_rule(key, rule))),
     });
     own.extend(by_cost(&usual));
