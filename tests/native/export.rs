@@ -21,13 +21,13 @@ fn exported(played: &Scenario, seed: u64) -> Scenario {
         overrides: Vec::new(),
         tries: read.tries.clone(),
         variation: read.variation,
+        version: read.version,
+        presentation: read.presentation.clone(),
         ..played.clone()
     };
     assert!(read == expected, "{:?}\n{text}", played.overrides);
     assert_eq!(read.names(), played.names(), "{text}");
-    assert_eq!(read.backups(), played.backups(), "{text}");
-    assert_eq!(read.service_commands(), played.service_commands(), "{text}");
-    assert_eq!(read.presentation().steps, played.presentation().steps, "{text}");
+    assert_eq!(read.presentation.steps, played.presentation.steps, "{text}");
     read
 }
 

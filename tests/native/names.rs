@@ -78,8 +78,8 @@ fn a_name_works_wherever_an_id_does() {
     for other in [format!("{CLUSTER}{with_ids}"), format!("{plain}{with_ids}")] {
         assert_eq!(Scenario { source: named.source.clone(), ..parse(&other).unwrap() }, named);
     }
-    assert_eq!(named.presentation().steps, parse(&format!("{plain}{with_ids}")).unwrap().presentation().steps);
-    assert_eq!(named.presentation().names, named.names());
+    assert_eq!(named.presentation.steps, parse(&format!("{plain}{with_ids}")).unwrap().presentation.steps);
+    assert_eq!(named.presentation.names, named.names());
     assert_eq!(named.varied(Some(1)).unwrap().names(), named.names());
 }
 

@@ -6,7 +6,7 @@ use replicarium_engine::client::ClientSettings;
 use replicarium_engine::notation::{Duration, Names, Whole};
 use replicarium_engine::replication::{CLIENTS_WITH_OPTIONS_LIMIT, ControlForm, ProtocolForm};
 use replicarium_engine::sim::{ClientId, Span};
-use replicarium_engine::world::{BackupSettings, CONTENTS_LIMIT_BYTES, Command, WorldSettings};
+use replicarium_engine::world::{CONTENTS_LIMIT_BYTES, Command, WorldSettings};
 use serde::Deserialize;
 
 use crate::TimedCommand;
@@ -47,7 +47,6 @@ const UNTIL: Span = Span::from_millis(5_000);
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Scenario"))]
 struct ScenarioForm {
     /// The format version, currently 2. Version 1 kept the protocol's settings in `[policy]`.
-    #[expect(dead_code, reason = "deserializing validates it")]
     version: Whole<u32, 1, { SCENARIO_VERSION as i64 }>,
     /// The title, of at most 80 characters. Defaults to the file name.
     title: Option<String>,
@@ -148,66 +147,13 @@ pub(crate) fn parse(file_name: &str, source: &str, overrides: &[Override]) -> Re
         message,
     })?;
     let file = File { name: file_name, source };
-    let (scenario, _) = file.read(overrides)?;
+    let scenario = file.read(overrides)?;
     if overrides.is_empty() && scenario.variation.is_none() {
         for number in 1..=scenario.tries.len() {
             file.check_try(number)?;
         }
     }
     Ok(scenario)
-}
-
-/// The presentation of a scenario. One that was not parsed from its text has none.
-pub(crate) fn presentation(scenario: &Scenario) -> Presentation {
-    let file = File { name: &scenario.slug, source: &scenario.source };
-    file.read(&scenario.overrides).map_or_default(|(_, presentation)| presentation)
-}
-
-/// The names in a scenario. One that was not parsed from its text has none.
-pub(crate) fn names(scenario: &Scenario) -> Names {
-    let changes = scenario.tried().map_or_default(|tried| tried.settings.clone());
-    let overrides = with_variation(&scenario.overrides, changes);
-    let placed = document::place(&scenario.source, &overrides);
-    let mut preset = String::new();
-    let document = Document::parse(&scenario.slug, &scenario.source, &overrides, &placed)
-        .and_then(|document| document.with_preset(&mut preset));
-    keeping_file_names(document.and_then(|document| document.names()).unwrap_or_default(), scenario)
-}
-
-/// Whether a scenario may have one of these keys. Few have, and this saves parsing the others again.
-pub(crate) fn may_have_key(scenario: &Scenario, keys: &[&str]) -> bool {
-    // A key may be spelled with escapes.
-    let may_name = |text: &str| keys.iter().chain(&["\\u", "\\U", "\\x"]).any(|part| text.contains(part));
-    may_name(&scenario.source) || scenario.overrides.iter().any(|one| may_name(&one.key) || may_name(&one.value))
-}
-
-/// The backups of a scenario. One that was not parsed from its text has none.
-pub(crate) fn backups(scenario: &Scenario) -> Vec<BackupSettings> {
-    let form = form_with(scenario, &["backups", "system"]);
-    form.and_then(|form| backup::settings(&form.backups, usize::MAX).ok()).unwrap_or_default()
-}
-
-/// A scenario's `[[services]]`. One that was not parsed from its text has none.
-pub(crate) fn services(scenario: &Scenario) -> Vec<DeclaredService> {
-    let forms = form_with(scenario, &["services"]).map_or_default(|form| form.services);
-    forms.iter().map(|form| DeclaredService { name: form.name.clone(), commands: form.commands() }).collect()
-}
-
-pub(crate) fn workload_files(scenario: &Scenario) -> Vec<String> {
-    form_with(scenario, &["workload_files"]).map_or_default(|form| form.workload_files)
-}
-
-/// A scenario's form, read again; none if it has none of these keys.
-fn form_with(scenario: &Scenario, keys: &[&str]) -> Option<ScenarioForm> {
-    if !may_have_key(scenario, keys) {
-        return None;
-    }
-    let changes = scenario.tried().map_or_default(|tried| tried.settings.clone());
-    let overrides = with_variation(&scenario.overrides, changes);
-    let placed = document::place(&scenario.source, &overrides);
-    let document = Document::parse(&scenario.slug, &scenario.source, &overrides, &placed);
-    let mut preset = String::new();
-    document.and_then(|document| ScenarioForm::read(&document.with_preset(&mut preset)?)).ok()
 }
 
 /// The error for overriding `key`, if the scenario has no setting of that name.
@@ -250,7 +196,7 @@ struct File<'a> {
 
 impl File<'_> {
     /// Parses the scenario with its overrides, including any variation.
-    fn read(self, overrides: &[Override]) -> Result<(Scenario, Presentation), ScenarioError> {
+    fn read(self, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
         let placed = document::place(self.source, overrides);
         let mut preset = String::new();
         let document = Document::parse(self.name, self.source, overrides, &placed)?.with_preset(&mut preset)?;
@@ -258,14 +204,16 @@ impl File<'_> {
         let finish = |mut form: ScenarioForm, document: &Document<'_>, variation| {
             let adjustable = crate::sections::plan::files_with_new_copies(&form.files, &form.at);
             crate::sections::plan::mark_placed_writes(&mut form.at, &adjustable);
-            let (mut scenario, presentation) =
+            let mut scenario =
                 form.validated(self, overrides, variation).map_err(|problem| document.locate(problem))?;
             crate::sections::plan::make_adjustable(&mut scenario, adjustable);
             let words = crate::system::words(document.root());
             let policy = &mut scenario.settings.policy;
             policy.role_words = words.map(|words| (words.leader, words.follower));
             policy.coordinator_word = words.map(|words| words.coordinator).filter(|word| !word.is_empty());
-            Ok((scenario, presentation))
+            scenario.system =
+                crate::system::configuration(document.root()).map_err(|problem| document.locate(problem))?;
+            Ok(scenario)
         };
         let Some(number) = form.variation.map(|number| number.0 as usize) else {
             return finish(form, &document, None);
@@ -346,17 +294,12 @@ impl ScenarioForm {
     }
 
     /// Builds and validates the scenario, with the plan and the expectations of the active variation, if any.
-    fn validated(
-        &self,
-        file: File<'_>,
-        overrides: &[Override],
-        on: Option<usize>,
-    ) -> Result<(Scenario, Presentation), Problem> {
+    fn validated(&self, file: File<'_>, overrides: &[Override], on: Option<usize>) -> Result<Scenario, Problem> {
         let plan = self.plan(on)?;
         let (fields, plan): (Vec<String>, Vec<TimedCommand>) = plan.into_iter().unzip();
-        let scenario = self.scenario(file, overrides, plan, on)?;
-        let backups = backup::settings(&self.backups, scenario.settings.servers.len())?;
-        backup::check_plan(&backups, &scenario.plan, &fields)?;
+        let mut scenario = self.scenario(file, overrides, plan, on)?;
+        scenario.backups = backup::settings(&self.backups, scenario.settings.servers.len())?;
+        backup::check_plan(&scenario.backups, &scenario.plan, &fields)?;
         for (index, name) in self.workload_files.iter().enumerate() {
             if self.workload_files[..index].contains(name) || scenario.files.iter().all(|(known, ..)| known != name) {
                 let field = format!("workload_files[{}]", index + 1);
@@ -378,7 +321,8 @@ impl ScenarioForm {
         let bad = bad_values(&self.bad, overrides.is_empty().then_some(&scenario))?;
         let undone = (1..).zip(&self.tries).filter(|(_, form)| form.undone_from.is_some());
         let undone = undone.map(|(number, _)| number).collect();
-        Ok((scenario, Presentation { names, steps, show: self.show.clone(), view: self.view, undone, bad }))
+        let presentation = Presentation { names, steps, show: self.show.clone(), view: self.view, undone, bad };
+        Ok(Scenario { presentation, ..scenario })
     }
 
     fn scenario(
@@ -410,6 +354,7 @@ impl ScenarioForm {
             |command: &Command| command.targets_coordinator() || matches!(command, Command::AddService { .. });
         let settings = self.settings(planned.any(|timed| needs_coordinator(&timed.command)))?;
         let chaos = self.chaos.as_ref().map(|form| form.chaos(&settings, until)).transpose()?;
+        let declared = |form: &ServiceForm| DeclaredService { name: form.name.clone(), commands: form.commands() };
         Ok(Scenario {
             slug: slug(file.name),
             title: self.title.clone().unwrap_or_else(|| slug(file.name)),
@@ -425,6 +370,12 @@ impl ScenarioForm {
             expectations,
             tries,
             variation: on,
+            backups: Vec::new(),
+            services: self.services.iter().map(declared).collect(),
+            workload_files: self.workload_files.clone(),
+            presentation: Presentation::default(),
+            version: self.version.0,
+            system: None,
             source: Arc::from(file.source),
             overrides: overrides.to_vec(),
         })

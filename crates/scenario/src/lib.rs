@@ -44,10 +44,12 @@ use replicarium_engine::notation::Names;
 pub use replicarium_engine::notation::{exact as exact_span, shown as shown_span, span as parse_span};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::{BackupSettings, Command, Placement, WorldSettings};
+use replicarium_systems::Configuration;
 #[doc(hidden)]
 pub use retrying_client::retrying_client;
 pub use sections::bad_value::{BadValue, ValueTest};
 pub use sections::plan::{command_from_text, commands_from_text, parse_command, parse_commands};
+pub use sections::service::DeclaredService;
 pub use sections::stage_part::StagePart;
 pub use sections::step::{Highlight, StepEvent, StepMoment, StoryStep};
 pub use sections::tries::Try;
@@ -112,6 +114,18 @@ pub struct Scenario {
     /// The number of the active variation, from 1. The plan, the settings and the expectations are then that
     /// variation's.
     pub variation: Option<usize>,
+    /// Its `[[backups]]`.
+    pub backups: Vec<BackupSettings>,
+    /// Its `[[services]]`.
+    pub services: Vec<DeclaredService>,
+    /// The names that it gives to the first files of its workloads.
+    pub workload_files: Vec<String>,
+    /// How it is shown to a reader.
+    pub presentation: Presentation,
+    /// The version of its text's format.
+    pub version: u32,
+    /// The real database that it names in `[system]`.
+    pub system: Option<Configuration>,
     /// The text that it was read from.
     pub source: Arc<str>,
     /// The overrides, in the order in which they were applied.
@@ -163,43 +177,31 @@ impl Scenario {
     /// # Errors
     /// As [`Self::parse`]. An error in an override names its key.
     pub fn parse_with(file_name: &str, source: &str, overrides: &[Override]) -> Result<Self, ScenarioError> {
-        (reader().parse)(file_name, source, overrides)
+        reader()(file_name, source, overrides)
     }
 
-    /// How it is shown to a reader. This parses its text again, so a session keeps the result.
-    #[must_use]
-    pub fn presentation(&self) -> Presentation {
-        (reader().presentation)(self)
-    }
-
-    /// The names of its servers, zones and clients. This is cheaper than the whole [`Self::presentation`].
+    /// The names of its servers, zones and clients.
     #[must_use]
     pub fn names(&self) -> Names {
-        (reader().names)(self)
+        self.presentation.names.clone()
     }
 
-    /// Its backups. If it has any, this parses its text again.
+    /// The real database that it names in `[system]`, with the overrides.
     #[must_use]
-    pub fn backups(&self) -> Vec<BackupSettings> {
-        (reader().backups)(self)
+    pub fn system(&self) -> Option<Configuration> {
+        self.system.clone()
     }
 
-    /// The commands that set up its services once its files are written. If it has services, this parses its text again.
+    /// The commands that set up its services once its files are written.
     #[must_use]
     pub fn service_commands(&self) -> Vec<Command> {
-        (reader().services)(self).into_iter().flat_map(|service| service.commands).collect()
+        self.services.iter().flat_map(|service| &service.commands).cloned().collect()
     }
 
-    /// The names in its `[[services]]`, in their order. If it has any, this parses its text again.
+    /// The names in its `[[services]]`, in their order.
     #[must_use]
     pub fn declared_services(&self) -> Vec<String> {
-        (reader().services)(self).into_iter().map(|service| service.name).collect()
-    }
-
-    /// The names that it gives to the first files of its workloads. If it has any, this parses its text again.
-    #[must_use]
-    pub fn workload_files(&self) -> Vec<String> {
-        (reader().workload_files)(self)
+        self.services.iter().map(|service| service.name.clone()).collect()
     }
 
     /// Advice on updating its text, if it uses an older version of the format.
@@ -211,7 +213,8 @@ impl Scenario {
     /// A one-line warning that it may play differently than its author saw it, if it has an older format version.
     #[must_use]
     pub fn engine_notice(&self) -> Option<String> {
-        (reader().engine_notice)(&self.source)
+        let notice = "This scenario was written for an earlier engine (version = 1), so it may play differently now.";
+        (self.version == 1).then(|| notice.to_owned())
     }
 
     /// Whether a file looks like an attempt at a scenario, so that its errors are worth reporting.
@@ -317,7 +320,7 @@ impl Scenario {
         });
         let most = self.settings.clients.iter().filter_map(|client| client.workload).map(|workload| workload.files);
         let by_workload = (0..most.max().unwrap_or(0).min(WORKLOAD_FILES_LIMIT)).map(workload_file_name);
-        let by_workload = by_workload.skip(self.workload_files().len());
+        let by_workload = by_workload.skip(self.workload_files.len());
         let mut names: Vec<String> = at_first.chain(planned).chain(by_workload).collect();
         let mut known = BTreeSet::new();
         names.retain(|name| known.insert(name.clone()));

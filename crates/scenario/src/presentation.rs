@@ -53,7 +53,7 @@ mod tests {
     #[test]
     fn the_view_is_no_setting_and_a_wrong_one_is_reported() {
         let scenario = Scenario::parse("a.toml", "version = 2\nview = \"table\"").unwrap();
-        assert_eq!(scenario.presentation().view, Some(ScenarioView::Table));
+        assert_eq!(scenario.presentation.view, Some(ScenarioView::Table));
         assert_eq!(scenario.named_settings(), []);
         let error = Scenario::parse("a.toml", "version = 2\nview = \"list\"").unwrap_err();
         assert_eq!(error.field, "view");
@@ -74,7 +74,7 @@ mod tests {
         let scenario = Scenario::parse("a.toml", text).unwrap();
         let undone = scenario.varied(Some(1)).unwrap();
         assert_eq!(undone.plan, [scenario.plan[0].clone(), scenario.tries[0].added[0].clone()]);
-        assert_eq!(scenario.presentation().undone, [1]);
-        assert_eq!(undone.presentation().undone, [1]);
+        assert_eq!(scenario.presentation.undone, [1]);
+        assert_eq!(undone.presentation.undone, [1]);
     }
 }

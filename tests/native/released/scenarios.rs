@@ -85,7 +85,7 @@ fn scenarios_with_adjustable_files_and_a_saved_demo_meet_their_expectations() {
 
 #[test]
 fn scenarios_keep_the_parts_that_their_stage_shows() {
-    let shown = |name| parse(name).presentation().show;
+    let shown = |name| parse(name).presentation.show;
     assert_eq!(shown("c4c281b3/scenarios/stormy-weather.toml"), [StagePart::Coordinator, StagePart::Faults]);
     assert_eq!(shown("c4c281b3/own-scenarios/take-over.toml"), [StagePart::Durability, StagePart::Settings]);
 }

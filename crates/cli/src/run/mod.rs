@@ -178,7 +178,7 @@ impl RunReport {
     /// Adds the results of the story's steps.
     fn with_steps(mut self, session: &Session) -> Self {
         let steps = if self.interrupted { Vec::new() } else { StoryStepReport::all(session) };
-        let has_steps = || session.scenario().as_written().is_ok_and(|own| !own.presentation().steps.is_empty());
+        let has_steps = || session.scenario().as_written().is_ok_and(|own| !own.presentation.steps.is_empty());
         for (number, step) in (1..).zip(&steps).filter(|(_, step)| step.has_failed()) {
             self.failures.push(format!("Step {number}: {}", step.problems.join(" ")));
         }

@@ -14,7 +14,7 @@ const CRITICAL_LIMIT: usize = 200;
 
 /// The time over which the moments are spread: one cycle of the design's slowest backup schedule.
 pub(crate) fn cycle(scenario: &Scenario) -> Span {
-    let intervals = scenario.backups().into_iter().flat_map(|backup| [backup.every, backup.log_archive]).flatten();
+    let intervals = scenario.backups.iter().flat_map(|backup| [backup.every, backup.log_archive]).flatten();
     intervals.max().unwrap_or_default().clamp(SHORTEST_CYCLE, CYCLE_LIMIT)
 }
 

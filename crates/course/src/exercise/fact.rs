@@ -104,7 +104,7 @@ fn file_conditions(session: &Session) -> Vec<Condition> {
 fn is_background(session: &Session, name: &str) -> bool {
     let workloads = session.scenario().settings.clients.iter().filter_map(|client| client.workload.as_ref());
     workloads.flat_map(|workload| (0..workload.files).take(FILES)).any(|index| workload_file_name(index) == name)
-        || session.scenario().workload_files().iter().any(|file| file == name)
+        || session.scenario().workload_files.iter().any(|file| file == name)
 }
 
 fn cluster_conditions(session: &Session) -> Vec<Condition> {

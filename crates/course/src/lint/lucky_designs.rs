@@ -38,7 +38,7 @@ pub(crate) fn designs(exercise: &Exercise) -> Vec<Trial> {
     let cluster = |trial: &Trial| {
         let scenario = exercise.varied(&trial.overrides).ok()?;
         exercise.check_attempt(&scenario, &trial.overrides, &trial.commands).ok()?;
-        Some((scenario.settings.clone(), scenario.files.clone(), scenario.backups(), trial.commands.clone()))
+        Some((scenario.settings.clone(), scenario.files.clone(), scenario.backups.clone(), trial.commands.clone()))
     };
     let mut known: Vec<_> = trials().filter_map(cluster).collect();
     let mut designs = Vec::new();

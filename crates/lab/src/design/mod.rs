@@ -139,7 +139,7 @@ fn has_texts(scenario: &Scenario) -> bool {
 
 /// The scenario with only those texts that still apply. None for the user's own cluster, which has a caption instead.
 pub(crate) fn story(scenario: &Arc<Scenario>) -> Option<Arc<Scenario>> {
-    let is_saved_demo = || !has_texts(scenario) && !scenario.presentation().steps.is_empty();
+    let is_saved_demo = || !has_texts(scenario) && !scenario.presentation.steps.is_empty();
     if is_new_cluster(scenario) || replicarium_table::is_free_play(scenario) || is_saved_demo() {
         return None;
     }

@@ -273,7 +273,7 @@ impl Draft {
             }
             text.push_str(&DraftStep { highlight: Vec::new(), ..step }.to_toml(None));
         }
-        Some(Scenario::parse("steps.toml", &text).map_or_default(|scenario| scenario.presentation().steps))
+        Some(Scenario::parse("steps.toml", &text).map_or_default(|scenario| scenario.presentation.steps))
     }
 
     /// How many steps describe this run's own actions. None if the draft is another run's: it describes actions, and none
@@ -288,7 +288,7 @@ impl Draft {
 
     /// Takes a scenario's view, and the steps of its own run and of its undone runs.
     fn import(&mut self, scenario: &Arc<Scenario>) {
-        let presentation = scenario.presentation();
+        let presentation = &scenario.presentation;
         self.is_table = presentation.view.map(|view| view == ScenarioView::Table);
         let initial = fingerprint::initial(scenario.seed, &[]);
         let mut undos = BTreeMap::new();

@@ -28,7 +28,7 @@ impl Omission {
         if !is_own(scenario) {
             return None;
         }
-        let steps = scenario.as_written().ok()?.presentation().steps;
+        let steps = scenario.as_written().ok()?.presentation.steps;
         let is_conditional =
             |step: &StoryStep| !step.conditions.is_empty() || !matches!(step.moment, StepMoment::Time(_));
         let mut parts = Vec::new();

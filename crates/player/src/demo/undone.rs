@@ -93,7 +93,7 @@ impl UndoneRun {
         Self {
             entries: varied.plan.iter().map(Entry::of).collect(),
             until: varied.until,
-            has_backup: !varied.backups().is_empty(),
+            has_backup: !varied.backups.is_empty(),
             outcome: varied.expectations.iter().map(fields).collect(),
         }
     }
@@ -146,7 +146,7 @@ impl Variation<'_> {
 /// How many of a scenario's variations are its author's. The rest are undone runs as an export writes them, which a
 /// draft takes over.
 pub(super) fn authored_variations(scenario: &Scenario) -> usize {
-    let undone = scenario.presentation().undone;
+    let undone = &scenario.presentation.undone;
     let is_exported_setting = |one: &Override| {
         one.key == "until" || backup::is_setting(one) || (one.key == "backups" && one.value == NO_BACKUPS)
     };

@@ -58,7 +58,7 @@ fn captions(scenario: &Arc<Scenario>) -> Vec<String> {
         assert!(!text.contains("C1") && !text.contains("group"), "{text}");
         text
     };
-    (0..=scenario.presentation().steps.len()).map(caption).collect()
+    (0..=scenario.presentation.steps.len()).map(caption).collect()
 }
 
 #[test]

@@ -119,7 +119,7 @@ fn a_downloaded_draft_can_be_pasted_into_a_scenario() {
     let text = draft.to_toml();
     let file = Scenario::parse("mine.toml", &format!("version = 2\n{text}")).unwrap();
     assert_eq!(file.title, draft.title);
-    assert_eq!(file.presentation().steps[0].text(), "S1 is gone.");
+    assert_eq!(file.presentation.steps[0].text(), "S1 is gone.");
     assert!(text.contains(&draft.link.unwrap()), "{text}");
 }
 

@@ -7,7 +7,7 @@ use replicarium_engine::sim::{Content, ServerId, Span, Time};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, Placement, WorldSettings};
 
-use crate::{Condition, Expectation, Scenario, TimedCommand, Try, file};
+use crate::{Condition, Expectation, Presentation, SCENARIO_VERSION, Scenario, TimedCommand, Try, file};
 
 const UNTIL: Span = Span::from_millis(500);
 const NOTES: &str = "notes.txt";
@@ -61,6 +61,12 @@ impl Scenario {
                 expectations: vec![expect(draft_is(Verdict::LostAcknowledged), ""), expect(copies_of_notes(2), "")],
             }],
             variation: None,
+            backups: Vec::new(),
+            services: Vec::new(),
+            workload_files: Vec::new(),
+            presentation: Presentation::default(),
+            version: SCENARIO_VERSION,
+            system: None,
             source: Arc::from(Self::FREE_PLAY),
             overrides: Vec::new(),
         }

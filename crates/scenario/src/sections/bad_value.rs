@@ -136,7 +136,7 @@ mod tests {
         let scenario = parse("file = 'n', label = 'x', below = -2").unwrap();
         assert!(scenario.named_settings().iter().all(|(key, _)| !key.starts_with("bad")));
         let design = Scenario::parse("b.toml", &format!("version = 2\n{}", scenario.design_text())).unwrap();
-        let test = &design.presentation().bad[0].test;
+        let test = &design.presentation.bad[0].test;
         assert_eq!([b"-3\n", b"-2\n", b"low"].map(|value| test.matches(value)), [true, false, false]);
     }
 }

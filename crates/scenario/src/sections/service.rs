@@ -114,8 +114,10 @@ pub(crate) struct TrafficForm {
 
 /// An entry of `[[services]]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct DeclaredService {
+pub struct DeclaredService {
+    /// Its name.
     pub name: String,
+    /// The commands that set it up.
     pub commands: Vec<Command>,
 }
 

@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn show_is_part_of_the_presentation_and_not_a_setting() {
         let scenario = Scenario::parse("a.toml", "version = 2\nshow = [\"hash ring\", \"lease\"]").unwrap();
-        assert_eq!(scenario.presentation().show, [StagePart::HashRing, StagePart::Lease]);
+        assert_eq!(scenario.presentation.show, [StagePart::HashRing, StagePart::Lease]);
         assert_eq!(scenario.named_settings(), []);
     }
 

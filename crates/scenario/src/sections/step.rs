@@ -266,7 +266,7 @@ mod tests {
             after = "5 ms"
             highlight = ["S2", "a.txt"]
             expect = [{ primary = "S1" }]"#;
-        let steps = parse(text).unwrap().presentation().steps;
+        let steps = parse(text).unwrap().presentation.steps;
         let s2 = NodeId::Server(ServerId(2));
         assert_eq!(steps[0].text(), "S2 has it, and 2 ** 3 is 8.");
         assert_eq!(steps[0].parts[1], (true, "has it".to_owned()));
@@ -304,7 +304,7 @@ mod tests {
                 step = [{{ text = "a", time = "1 s" }}, {{ text = "b", variation = 1, time = "0 s", highlight = ["{server}"] }}]"#
             ))
         };
-        assert_eq!(with("S4").unwrap().presentation().steps[1].variation, Some(1));
+        assert_eq!(with("S4").unwrap().presentation.steps[1].variation, Some(1));
         assert!(with("S5").unwrap_err().contains("step[2].highlight[1]: there is no server S5"));
     }
 
@@ -312,7 +312,7 @@ mod tests {
     fn an_override_sets_the_steps_aside() {
         let scenario = parse("step = [{ text = \"a\", time = \"2 s\", highlight = [\"S3\"] }]").unwrap();
         for (key, value) in [("until", "1 s"), ("cluster.servers", "2")] {
-            assert_eq!(scenario.set(key, value).unwrap().presentation().steps, []);
+            assert_eq!(scenario.set(key, value).unwrap().presentation.steps, []);
         }
     }
 }

@@ -72,11 +72,6 @@ fn move_rules(root: &mut DeTable<'_>) -> Vec<&'static str> {
     names
 }
 
-pub(crate) fn engine_notice(source: &str) -> Option<String> {
-    let notice = "This scenario was written for an earlier engine (version = 1), so it may play differently now.";
-    is_version_1(DeTable::parse(source).ok()?.get_ref()).then(|| notice.to_owned())
-}
-
 /// Advice on updating a text, if it has settings that moved.
 pub(crate) fn advice(source: &str) -> Option<String> {
     let mut root = DeTable::parse(source).ok()?;

@@ -2,7 +2,6 @@
 
 use replicarium_engine::notation::Value;
 use replicarium_engine::replication::{Policy, ProtocolKind};
-use replicarium_systems::Configuration;
 use toml::de::{DeTable, DeValue};
 
 use crate::Scenario;
@@ -48,18 +47,6 @@ impl Scenario {
         }
         settings.retain(|(key, _)| !NOT_SETTINGS.iter().any(|other| is_under(key, other)));
         settings
-    }
-
-    /// The real database that it names in `[system]`, with the overrides. This parses its text again.
-    #[must_use]
-    pub fn system(&self) -> Option<Configuration> {
-        if !crate::file::may_have_key(self, &["system"]) {
-            return None;
-        }
-        let overrides = self.overrides_in_effect();
-        let placed = document::place(&self.source, &overrides);
-        let document = Document::parse(&self.slug, &self.source, &overrides, &placed).ok()?;
-        crate::system::configuration(document.root()).ok()?
     }
 
     /// Its variations as TOML, for a scenario with another plan. `without` has the names that each omits from that plan.

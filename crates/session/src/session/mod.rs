@@ -36,7 +36,7 @@ mod values;
 mod visit;
 mod writes;
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 pub use self::branches::{
     BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, Fork, StoredBranches, Turn, command_label,
@@ -54,7 +54,6 @@ pub(crate) use opening::Waits;
 pub use opening::{Doing, HEADLESS_TITLE, Opened, Opening, OpeningError};
 pub use promise::ConsistencyPromise;
 pub use recording::{ENGINE_VERSION, is_this_engine};
-use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Command, CommandError, World, WorldSettings};
 use replicarium_scenario::{Expectation, Presentation, Scenario, TimedCommand};
@@ -123,10 +122,6 @@ enum CommandSource {
 #[derive(Clone)]
 pub struct Session {
     pub(crate) scenario: Arc<Scenario>,
-    /// Parsed on first use, and shared by all clones.
-    presentation: Arc<OnceLock<Presentation>>,
-    /// Likewise, without the cost of the rest of the presentation.
-    names: Arc<OnceLock<Names>>,
     pub(crate) seed: u64,
     /// The scenario's planned commands, sorted by their absolute times.
     pub(crate) plan: Arc<[TimedCommand]>,
@@ -175,8 +170,6 @@ impl Session {
         let saved = SavedWorlds::for_cluster(scenario.settings.servers.len());
         let mut session = Self {
             scenario,
-            presentation: Arc::default(),
-            names: Arc::default(),
             seed,
             plan: Arc::from(plan),
             planned: 0,
@@ -214,7 +207,7 @@ impl Session {
     /// How the scenario is shown to a reader.
     #[must_use]
     pub fn presentation(&self) -> &Presentation {
-        self.presentation.get_or_init(|| self.scenario.presentation())
+        &self.scenario.presentation
     }
 
     /// The seed.

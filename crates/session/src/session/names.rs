@@ -10,7 +10,7 @@ impl Session {
     /// The names of the scenario's servers, zones and clients.
     #[must_use]
     pub fn names(&self) -> Names {
-        let mut names = self.names.get_or_init(|| self.scenario.names()).clone();
+        let mut names = self.scenario.names();
         if !names.is_empty() {
             for timed in &self.commands {
                 if let Command::Write { file, .. }

@@ -39,8 +39,6 @@ impl Session {
     fn copy_from(&self, from: Saved) -> Self {
         let Saved { world, observer, live_chaos, commands, planned, refused, has_plan_ended, events: _ } = from;
         Self {
-            presentation: Arc::clone(&self.presentation),
-            names: Arc::clone(&self.names),
             recording: self.recording.clone(),
             scenario: Arc::clone(&self.scenario),
             seed: self.seed,

@@ -14,7 +14,7 @@ pub(super) fn of_restore(session: &Session, measure: RecoveryMeasure) -> Option<
     if let Some(failure) = recovery.failure {
         return Some(format!("The restore failed because {failure}."));
     }
-    let backup = session.scenario().backups().into_iter().find(|backup| backup.name == recovery.backup)?;
+    let backup = session.scenario().backups.iter().find(|backup| backup.name == recovery.backup)?;
     let point = session.start() + recovery.point;
     if measure == RecoveryMeasure::DataLost && recovery.finished.is_some() {
         let state = clock(session, point);

@@ -1,7 +1,5 @@
 //! What a follower does with entries, snapshots and copies.
 
-use std::sync::Arc;
-
 use replicarium_engine::replication::raft::{AppendResult, Operation, Rpc, Settings, Snapshot};
 use replicarium_engine::replication::{ConsensusLog as _, Copy, Epoch, Note, Observed as _, Position};
 use wasm_bindgen_test::wasm_bindgen_test;

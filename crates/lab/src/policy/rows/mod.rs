@@ -83,7 +83,7 @@ pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Sec
         });
         sections.push(Section { title: "Initial files".to_owned(), is_open: false, settings: files.collect() });
     }
-    for (index, backup) in scenario.backups().iter().enumerate() {
+    for (index, backup) in scenario.backups.iter().enumerate() {
         let rows = super::backups::rows(backup).into_iter();
         let settings =
             rows.map(|(row, now)| setting(&row, &format!("backups[{}].{}", index + 1, row.key), now)).collect();

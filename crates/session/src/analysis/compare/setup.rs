@@ -189,6 +189,6 @@ fn different_settings(a: &Scenario, b: &Scenario) -> Vec<Contrast> {
 
 fn changes_nothing(scenario: &Scenario, key: &str, value: &str) -> bool {
     scenario.set(key, value).is_ok_and(|set| {
-        set.settings == scenario.settings && set.files == scenario.files && set.backups() == scenario.backups()
+        set.settings == scenario.settings && set.files == scenario.files && set.backups == scenario.backups
     })
 }

@@ -12,7 +12,7 @@ pub(super) const LOG_ARCHIVE: Span = Span::from_millis(100);
 fn written(scenario: &Scenario) -> Vec<(usize, BackupSettings)> {
     let named = scenario.named_settings();
     let is_written = |number: usize| named.iter().any(|(key, _)| *key == format!("backups[{number}].name"));
-    (1..).zip(scenario.backups()).filter(|(number, _)| is_written(*number)).collect()
+    (1..).zip(scenario.backups.clone()).filter(|(number, _)| is_written(*number)).collect()
 }
 
 /// For the backups that get the log rarely or never.

@@ -41,7 +41,7 @@ pub(super) fn sets(
     let has_restore = incidents
         .iter()
         .any(|event| matches!(event.kind, EventKind::RestoreStarted { .. } | EventKind::FileRestoreStarted { .. }));
-    let design = |scenario: &Scenario| (scenario.settings.clone(), has_restore.then(|| scenario.backups()));
+    let design = |scenario: &Scenario| (scenario.settings.clone(), has_restore.then(|| scenario.backups.clone()));
     let mut seen = vec![design(scenario)];
     own.retain(|set| {
         let new = changed(scenario, set).as_ref().map(design).filter(|design| !seen.contains(design));

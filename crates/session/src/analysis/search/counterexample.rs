@@ -93,7 +93,7 @@ impl Counterexample {
             if is_loss { say(&format!("an acknowledged write to {file} would be lost")) } else { say(&outcome) };
         let steps = story::steps(session, origin.first_event, target, &explained);
         let is_coordinated = steps.iter().any(|step| step.is_coordinated);
-        let show = if is_coordinated && session.scenario().presentation().show.is_empty() {
+        let show = if is_coordinated && session.scenario().presentation.show.is_empty() {
             "show = [\"coordinator\"]\n"
         } else {
             ""
@@ -129,7 +129,7 @@ impl Counterexample {
     /// Adds the remedy, if one was found, as the last step of its scenario.
     #[must_use]
     pub fn with_remedy(self, remedies: &RemedySearch) -> Self {
-        let end = self.scenario.presentation().steps.last().map(|step| step.moment);
+        let end = self.scenario.presentation.steps.last().map(|step| step.moment);
         let (Some(StepMoment::Time(end)), Some(remedy)) = (end, remedies.remedy()) else { return self };
         let step = story::table(end, &format!("**Remedy:** {}", remedy.advice));
         let scenario = Scenario::parse(&self.scenario.file_name(), &format!("{}{step}", self.scenario.source));

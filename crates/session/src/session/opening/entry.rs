@@ -65,8 +65,8 @@ impl Entry {
             scenario: Arc::clone(scenario),
             seed,
             world: World::new(scenario.settings.clone(), seed)
-                .with_backups(scenario.backups())
-                .with_workload_files(scenario.workload_files()),
+                .with_backups(scenario.backups.clone())
+                .with_workload_files(scenario.workload_files.clone()),
             observer: Observer::default(),
             written: 0,
             traffic: Vec::new(),

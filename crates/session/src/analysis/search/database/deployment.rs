@@ -56,7 +56,7 @@ impl Deployment {
             session,
             primary,
             replicas,
-            backups: scenario.backups(),
+            backups: scenario.backups.clone(),
         })
     }
 
