@@ -6,7 +6,6 @@ use anyhow::{Context as _, Result, bail};
 use clap::Args;
 use replicarium_classroom::FileKind;
 use replicarium_engine::text::quoted;
-use replicarium_session::ENGINE_VERSION;
 
 use crate::host::Host;
 use crate::lines::Lines;

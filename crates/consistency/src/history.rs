@@ -54,14 +54,14 @@ impl From<&str> for Value {
 /// moments the two are concurrent, so a coarse clock never causes a false alarm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub struct Moment {
+pub struct HistoryTime {
     /// The time, in the history's [`TimeUnit`].
     pub time: u64,
     /// The order among the events of that time, such as an event's id.
     pub sequence: u64,
 }
 
-impl Moment {
+impl HistoryTime {
     /// A moment with an exact place among the events of the same time.
     #[must_use]
     pub fn new(time: u64, sequence: u64) -> Self {
@@ -69,7 +69,7 @@ impl Moment {
     }
 }
 
-impl From<u64> for Moment {
+impl From<u64> for HistoryTime {
     fn from(time: u64) -> Self {
         Self::new(time, 0)
     }
@@ -140,31 +140,31 @@ pub enum Edit {
 #[non_exhaustive]
 pub enum Outcome {
     /// A call other than a read was acknowledged.
-    Ok(Moment),
+    Ok(HistoryTime),
     /// A read returned a value, or `None` for an absent key.
-    Read(Moment, Option<Value>),
+    Read(HistoryTime, Option<Value>),
     /// The call certainly had no effect, and says nothing about the value.
-    Failed(Moment),
+    Failed(HistoryTime),
     /// A compare-and-set had no effect because the value differed.
-    Mismatch(Moment),
+    Mismatch(HistoryTime),
     /// The call may take effect at any time after its invocation, or never.
     Unknown,
 }
 
 impl Outcome {
     /// Short for [`Outcome::Ok`].
-    pub fn ok(at: impl Into<Moment>) -> Self {
+    pub fn ok(at: impl Into<HistoryTime>) -> Self {
         Self::Ok(at.into())
     }
 
     /// Short for [`Outcome::Read`].
-    pub fn read(at: impl Into<Moment>, value: Option<Value>) -> Self {
+    pub fn read(at: impl Into<HistoryTime>, value: Option<Value>) -> Self {
         Self::Read(at.into(), value)
     }
 
     /// The moment of the response, unless the outcome is unknown.
     #[must_use]
-    pub fn moment(&self) -> Option<Moment> {
+    pub fn moment(&self) -> Option<HistoryTime> {
         match self {
             Self::Ok(at) | Self::Read(at, _) | Self::Failed(at) | Self::Mismatch(at) => Some(*at),
             Self::Unknown => None,
@@ -183,7 +183,7 @@ pub struct Operation {
     /// What the client asked for.
     pub call: Call,
     /// When it asked.
-    pub invoked: Moment,
+    pub invoked: HistoryTime,
     /// How the operation ended.
     pub outcome: Outcome,
     /// The caller's own number for it, such as a line or an event's id.
@@ -198,7 +198,7 @@ impl Operation {
         client: impl Into<String>,
         key: impl Into<String>,
         call: Call,
-        invoked: impl Into<Moment>,
+        invoked: impl Into<HistoryTime>,
         outcome: Outcome,
     ) -> Self {
         let client = client.into();

@@ -3,7 +3,7 @@
 use std::borrow::Borrow;
 
 use crate::budget::Budget;
-use crate::history::{History, Moment};
+use crate::history::{History, HistoryTime};
 use crate::linearizability::{Checker, Decision};
 use crate::problem::Problem;
 use crate::report::{Anomaly, AnomalyKind, Answer, KeyReport, LinearizationPoint, Report, Verdict};
@@ -184,13 +184,13 @@ impl Work {
 
 /// Places each operation of a valid order between the latest invocation up to it and the earliest response from it on.
 fn points(history: &History, order: &[usize]) -> Vec<LinearizationPoint> {
-    let mut earliest = Moment::default();
+    let mut earliest = HistoryTime::default();
     let mut points = Vec::with_capacity(order.len());
     for &operation in order {
         earliest = earliest.max(history.operations()[operation].invoked);
         points.push(LinearizationPoint { operation, time: earliest.time, earliest, latest: earliest });
     }
-    let mut latest: Option<Moment> = None;
+    let mut latest: Option<HistoryTime> = None;
     for point in points.iter_mut().rev() {
         latest = latest.into_iter().chain(history.operations()[point.operation].outcome.moment()).min();
         point.latest = latest.unwrap_or(point.earliest);

@@ -37,7 +37,7 @@ mod text;
 mod wording;
 
 pub use budget::Budget;
-pub use history::{Call, Edit, History, InvalidOperation, Moment, Operation, Outcome, TimeUnit, Value};
+pub use history::{Call, Edit, History, HistoryTime, InvalidOperation, Operation, Outcome, TimeUnit, Value};
 pub use judge::{Judge, Progress, check, check_within};
 pub use report::{
     Anomaly, AnomalyKind, Answer, Blame, BlameKind, KeyReport, Level, Limit, LinearizationPoint, Report, Verdict,

@@ -1,6 +1,6 @@
 //! What the judge found. Operations are named by their indices in the history.
 
-use crate::history::Moment;
+use crate::history::HistoryTime;
 use crate::wording::{count, shown};
 
 /// A consistency guarantee.
@@ -89,9 +89,9 @@ pub struct LinearizationPoint {
     /// A time halfway between `earliest` and `latest`. It never decreases along the order.
     pub time: u64,
     /// The earliest moment that the order allows.
-    pub earliest: Moment,
+    pub earliest: HistoryTime,
     /// The latest moment that the order allows.
-    pub latest: Moment,
+    pub latest: HistoryTime,
 }
 
 /// Why a key is not linearizable.

@@ -44,7 +44,7 @@ pub use exercise::attempt::{Attempt, Running};
 pub use exercise::criterion::{Audited, Criterion, Seeds};
 pub use exercise::fact::{Fact, hold};
 pub use exercise::observation::Observation;
-pub use exercise::question::{Moment, MomentOf, PossibleAnswer, Question, Right};
+pub use exercise::question::{MomentOf, MomentQuestion, PossibleAnswer, Question, Right};
 pub use exercise::{EXERCISE_VERSION, Exercise, Kind, Teacher, Trial};
 pub use format::checksum::with_checksum;
 pub use grading::ablation::{Ablation, Contribution};

@@ -14,7 +14,7 @@ use crate::exercise::allowed::{Allowed, Limits};
 use crate::exercise::criterion::{Audited, Criterion, Seeds, harms};
 use crate::exercise::observation::Observation;
 use crate::exercise::overrides::set;
-use crate::exercise::question::{Moment, MomentOf, PossibleAnswer, Question};
+use crate::exercise::question::{MomentOf, MomentQuestion, PossibleAnswer, Question};
 use crate::exercise::variant::{self, Variant};
 use crate::exercise::{EXERCISE_VERSION, Exercise, Kind, Teacher, Trial};
 use crate::format::fields::{ReadError, all, at_most, check_text, check_version, commands, expectations, overrides};
@@ -350,7 +350,7 @@ impl AuditForm {
     }
 }
 
-fn moment(field: &str, form: &MomentForm) -> Result<Moment, Problem> {
+fn moment(field: &str, form: &MomentForm) -> Result<MomentQuestion, Problem> {
     let of = MomentOf::WORDS.iter().find(|(word, _)| *word == form.of).map(|(_, of)| *of);
     let words: Vec<&str> = MomentOf::WORDS.iter().map(|(word, _)| *word).collect();
     let of = of.ok_or_else(|| Problem::new(format!("{field}.of"), format!("expected one of {}", words.join(", "))))?;
@@ -358,7 +358,7 @@ fn moment(field: &str, form: &MomentForm) -> Result<Moment, Problem> {
     check_text(&format!("{field}.late"), &form.late, BECAUSE_LIMIT_CHARACTERS)?;
     let file = form.file.clone();
     let tolerance = form.tolerance.0;
-    Ok(Moment { of, file, tolerance, early: form.early.clone(), late: form.late.clone() })
+    Ok(MomentQuestion { of, file, tolerance, early: form.early.clone(), late: form.late.clone() })
 }
 
 impl ObserveForm {

@@ -1,6 +1,6 @@
 //! Events, each with its sentence and its data.
 
-use replicarium_engine::world::{Event, EventKind};
+use replicarium_engine::world::Event;
 use replicarium_session::Session;
 use serde::Serialize;
 use serde_json::{Map, Value};

@@ -78,8 +78,8 @@ pub fn decide(task: BackupTask, session: &Session) -> Result<BackupDecision, Str
     })
 }
 
-fn backup_refusal(now: &Situation<'_>) -> String {
-    match now.before_backup() {
+fn backup_refusal(situation: &Situation<'_>) -> String {
+    match situation.before_backup() {
         Some(Advice { text, offer: Some(offer), .. }) => format!("{text} {}, and then back up.", offer.label),
         _ => "The backup can't read the files. Try again when their servers are running and in sync.".to_owned(),
     }

@@ -68,7 +68,7 @@ fn assert_replays(found: &Counterexample) {
 fn its_story_shows_the_coordinator_only_if_that_decides_something() {
     let shown = |design: &str| {
         let found = find(&session(design), looking_for(SearchGoal::LostWrite, 1));
-        found.scenario.presentation.show
+        found.scenario.presentation.show.clone()
     };
     let split_brain = "protocol.acks = 1\nprotocol.fencing = false";
     assert_eq!(shown(split_brain), [StagePart::Coordinator]);

@@ -1,6 +1,6 @@
 //! An acknowledged deletion that a failover undid is explained like any other loss.
 
-use replicarium::replication::primary_replica::Remedy as Own;
+use replicarium::replication::primary_replica::SettingRemedy as Own;
 use replicarium::session::Trouble;
 
 use super::texts::{FILE, at, run_text};

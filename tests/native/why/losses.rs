@@ -46,7 +46,7 @@ fn no_acks_and_a_failover() {
             .summary
             .contains("only S1 had it on disk. Then the disk of S1 was lost, and S2 became primary without it")
     );
-    assert_eq!(changes(&session, "notes.txt"), [own(Remedy::AcksOf { replicas: 1 })]);
+    assert_eq!(changes(&session, "notes.txt"), [own(SettingRemedy::AcksOf { replicas: 1 })]);
     assert_eq!(verdict(&kill_after_an_early_ack(Acks::Count(1)), "notes.txt"), Verdict::Safe);
     // Overwriting the lost write does not hide the loss.
     write(&mut session, "another");
@@ -73,7 +73,7 @@ fn a_remedy_restores_settings_that_an_operator_weakened() {
     };
     let session = weakened(vec![PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::None)), repairs]);
     assert_eq!(verdict(&session, "notes.txt"), Verdict::LostAcknowledged);
-    assert_eq!(changes(&session, "notes.txt"), [own(Remedy::AcksOf { replicas: 1 })]);
+    assert_eq!(changes(&session, "notes.txt"), [own(SettingRemedy::AcksOf { replicas: 1 })]);
     // With only the irrelevant change, the same run keeps the file.
     assert_ne!(verdict(&weakened(vec![repairs]), "notes.txt"), Verdict::LostAcknowledged);
 }
@@ -119,7 +119,7 @@ fn acks_before_the_disk_and_a_power_cut() {
             [["DiskChanged"; 3].as_slice(), &["UpdateAnswered", "OperationDone", "ZoneFailed", "Promoted"]].concat()
         );
         assert!(found.summary.contains("Then S1, S2 and S3 lost v2 from memory"), "{}", found.summary);
-        assert_eq!(changes(&session, "notes.txt"), [own(Remedy::AckOnDisk)]);
+        assert_eq!(changes(&session, "notes.txt"), [own(SettingRemedy::AckOnDisk)]);
     }
     assert_ne!(verdict(&power_cut(AckWhen::OnDisk), "notes.txt"), Verdict::LostAcknowledged);
 }
@@ -228,7 +228,7 @@ fn two_primaries_without_fencing() {
     );
     // The client is cut off from the coordinator, however many nodes that has, so it can't find the new primary.
     let found = remedy(&session, "notes.txt").remedy.expect("fencing helps");
-    assert_eq!((found.changes.as_slice(), found.withholds), ([own(Remedy::Fencing)].as_slice(), true));
+    assert_eq!((found.changes.as_slice(), found.withholds), ([own(SettingRemedy::Fencing)].as_slice(), true));
     assert_ne!(verdict(&two_primaries(true), "notes.txt"), Verdict::LostAcknowledged);
 }
 
@@ -310,7 +310,7 @@ fn the_in_sync_set_shrinks_to_the_primary_which_is_killed() {
     );
     let report = remedy(&session, "notes.txt");
     let found = report.remedy.expect("to refuse the write keeps what was acknowledged");
-    assert_eq!(found.changes, [own(Remedy::MinInSync { servers: 2 })]);
+    assert_eq!(found.changes, [own(SettingRemedy::MinInSync { servers: 2 })]);
     assert_eq!((found.evidence.before.acknowledged, found.evidence.with.acknowledged), (2, 1));
     assert_ne!(verdict(&last_in_sync(2), "notes.txt"), Verdict::LostAcknowledged);
 }
@@ -342,7 +342,7 @@ fn semi_synchronous_replication_that_degraded() {
     // A fourth server would be cut off like the other replicas.
     let report = remedy(&session, "notes.txt");
     let found = report.remedy.expect("to wait keeps what was acknowledged");
-    assert_eq!((found.changes.as_slice(), found.withholds), ([own(Remedy::WaitForAcks)].as_slice(), true));
+    assert_eq!((found.changes.as_slice(), found.withholds), ([own(SettingRemedy::WaitForAcks)].as_slice(), true));
     assert!(
         found.sentence.contains("plus one fewer acknowledged write or deletion in this run."),
         "{}",

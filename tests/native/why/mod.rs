@@ -17,7 +17,7 @@ mod texts;
 use std::sync::Arc;
 
 use replicarium::check::{CopyHealth, Verdict};
-use replicarium::replication::primary_replica::{Remedy, SettingChange, Settings, WhenShort};
+use replicarium::replication::primary_replica::{SettingChange, SettingRemedy, Settings, WhenShort};
 use replicarium::replication::{
     AckWhen, Acks, ControlChange, ControlPolicy, ControlRemedy, Failover, Policy, PolicyChange, PolicyRemedy,
 };
@@ -38,7 +38,7 @@ const NOTES: (&str, Placement) = ("notes.txt", Placement::EveryServer);
 const DRAFT: (&str, Placement) = ("draft.txt", Placement::OneServer(S1));
 
 /// A change of the protocol's settings.
-fn own(remedy: Remedy) -> RemedyChange {
+fn own(remedy: SettingRemedy) -> RemedyChange {
     RemedyChange::Rule(PolicyRemedy::PrimaryReplica(remedy))
 }
 

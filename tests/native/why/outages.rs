@@ -38,7 +38,7 @@ fn unavailable_without_a_candidate() {
     );
     let found = explained(&session, "notes.txt");
     assert_eq!(kinds(&session, &found), ["OperationDone", "ServerCrashed", "ServerCrashed", "NoCandidate"]);
-    assert_eq!(changes(&session, "notes.txt"), [own(Remedy::AcksOfAll)]);
+    assert_eq!(changes(&session, "notes.txt"), [own(SettingRemedy::AcksOfAll)]);
     let saved = crashed(Policy::default(), &[S1, S2]);
     assert_eq!(verdict(&saved, "notes.txt"), Verdict::AtRisk);
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium::check::Verdict;
-use replicarium::replication::primary_replica::Remedy as Own;
+use replicarium::replication::primary_replica::SettingRemedy as Own;
 use replicarium::session::{RemedyChange, Scenario, Session, Trouble};
 use replicarium::world::Command;
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replicarium::check::Verdict;
 use replicarium::replication::ControlRemedy;
-use replicarium::replication::primary_replica::Remedy as Own;
+use replicarium::replication::primary_replica::SettingRemedy as Own;
 use replicarium::session::{Override, Remedy, RemedyChange, Scenario, Session, Trouble};
 use replicarium::sim::{Content, Span};
 use replicarium::world::{Command, Placement};

@@ -71,7 +71,7 @@ fn the_stated_event_that_sets_a_moment_off_is_accepted_and_no_other() {
         let stated: Vec<Span> = variant.scenario.plan.iter().map(|timed| timed.at.since(Time::ZERO)).collect();
         for question in &variant.questions {
             let right = right(&variant, question);
-            let Right::Moment(Some(moment)) = right else { panic!("{}", variant.text) };
+            let Right::MomentQuestion(Some(moment)) = right else { panic!("{}", variant.text) };
             // An automatic failover waits for a timeout, so no stated event sets it off.
             let cause = stated.iter().filter(|at| **at <= moment && **at + Span::from_millis(100) > moment).max();
             let accepted = stated.iter().filter(|at| question.judge(&right, &exact_span(**at)).0);
@@ -87,7 +87,7 @@ fn a_moment_before_the_restart_keeps_its_mark_only_in_the_revision_that_accepted
         let variant = variants.find(|variant| variant.text.contains("restarts at")).expect("there is one");
         let question = &variant.questions[1];
         let right = right(&variant, question);
-        let Right::Moment(Some(moment)) = right else { panic!("{}", variant.text) };
+        let Right::MomentQuestion(Some(moment)) = right else { panic!("{}", variant.text) };
         question.judge(&right, &exact_span(Span::from_micros(moment.as_micros() - 80_000))).0
     };
     assert!(accepts_early(revision("certain-from-when", 5)) && !accepts_early(current("certain-from-when")));

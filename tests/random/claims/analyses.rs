@@ -8,7 +8,7 @@ use replicarium::session::{
 use replicarium::sim::Span;
 use replicarium::world::{Command, Event, EventKind, Role, ServerStatus};
 
-use super::truth::Moment;
+use super::truth::Truth;
 use super::{CHECK, experiments, verify};
 use crate::model::{Failure, failure};
 
@@ -107,7 +107,7 @@ pub fn check_findings(session: &Session, report: &AuditFindings) -> Result<(), F
             matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable)
                 && !names(&report.already, &row.name)
         }) {
-            let moment = Moment::new(session, after.clone(), row.file);
+            let moment = Truth::new(session, after.clone(), row.file);
             let is_reported = finding.is_some_and(|finding| names(&finding.harms, &row.name));
             let leader = after.group_status(moment.group()).and_then(|status| status.leader);
             let is_kept = moment.is_on_disks() && leader.is_none_or(|leader| moment.has_exactly(leader));
@@ -149,8 +149,8 @@ pub fn check_conclusions(session: &Session, report: &AuditFindings) -> Result<()
             for done in finding.iter().flat_map(|finding| &finding.harms).filter(is_about_it) {
                 claims.extend((done.harm == Harm::LosesData).then_some((&after, Claim::Lost)));
                 // A client's own site may lack a file that others have.
-                let is_absent = || experiments::is_absent_from_a_site(&Moment::new(session, after.clone(), row.file));
-                let is_too_slow = || experiments::times_out(&Moment::new(session, after.clone(), row.file));
+                let is_absent = || experiments::is_absent_from_a_site(&Truth::new(session, after.clone(), row.file));
+                let is_too_slow = || experiments::times_out(&Truth::new(session, after.clone(), row.file));
                 claims.extend(
                     (done.harm == Harm::StopsReads && !is_absent() && !is_too_slow())
                         .then_some((&after, Claim::Unreadable)),
@@ -167,7 +167,7 @@ pub fn check_conclusions(session: &Session, report: &AuditFindings) -> Result<()
                 && after.ledger_row(row.file).verdict != Verdict::Deleted
             {
                 claims.push((&after, Claim::NotLost));
-                if !experiments::can_read(&Moment::new(session, after.clone(), row.file)) {
+                if !experiments::can_read(&Truth::new(session, after.clone(), row.file)) {
                     return failure(
                         CHECK,
                         format!(
@@ -180,7 +180,7 @@ pub fn check_conclusions(session: &Session, report: &AuditFindings) -> Result<()
             }
             for (world, claim) in claims {
                 verify(
-                    &Moment::new(session, world.clone(), row.file),
+                    &Truth::new(session, world.clone(), row.file),
                     [&claim].into_iter(),
                     &format!("the audit of {}", fault.describe()),
                 )?;
@@ -214,7 +214,7 @@ pub fn check_compare(session: &Session) -> Result<(), Failure> {
 pub fn check_summary(session: &Session, comparison: &Comparison) -> Result<(), Failure> {
     let world = session.copy_of_world();
     let lost =
-        world.files().filter(|file| Moment::new(session, world.clone(), *file).confirms(&Claim::Lost)).count() as u64;
+        world.files().filter(|file| Truth::new(session, world.clone(), *file).confirms(&Claim::Lost)).count() as u64;
     let is_read = |event: &Event| matches!(event.kind, EventKind::OperationFound { .. });
     let answered = session.events().iter().filter(is_read).count() as u64;
     let is_right = |row: &OutcomeRow| match (row.key, row.a) {

@@ -7,9 +7,9 @@ use replicarium::sim::{Content, EventId, GroupId, NodeId, ServerId, Span};
 use replicarium::world::{Command, Event, EventKind, LogEntryView, ServerStatus};
 
 use super::experiments;
-use super::truth::Moment;
+use super::truth::Truth;
 
-impl<'a> Moment<'a> {
+impl<'a> Truth<'a> {
     pub fn group(&self) -> GroupId {
         self.world.group_of(self.file).expect("a file has a group")
     }

@@ -7,7 +7,7 @@ use replicarium::session::Session;
 use replicarium::sim::{ClientId, Content, DiskCondition, NodeId, OperationId, ServerId, Span, Time};
 use replicarium::world::{Command, FileRequest, Placement, ReadFrom, World};
 
-use super::truth::Moment;
+use super::truth::Truth;
 use crate::verdicts::reset_link_quality;
 
 /// The world at time `at`, which may be before the run's start.
@@ -28,7 +28,7 @@ pub fn world_at(session: &Session, at: Time) -> World {
 }
 
 /// A copy of the world with idle clients and no slow links or disks, which a claim can't predict. Cuts remain.
-fn calmed(moment: &Moment<'_>) -> World {
+fn calmed(moment: &Truth<'_>) -> World {
     let mut world = moment.world.clone();
     world.silence_clients();
     reset_link_quality(&mut world);
@@ -44,7 +44,7 @@ fn usual_and(through: &[ServerId]) -> Vec<Option<ServerId>> {
 }
 
 /// Makes every client read the file in each of these ways.
-fn start_reads(world: &mut World, moment: &Moment<'_>, ways: &[Option<ServerId>]) -> Vec<OperationId> {
+fn start_reads(world: &mut World, moment: &Truth<'_>, ways: &[Option<ServerId>]) -> Vec<OperationId> {
     let file = moment.world.file_name(moment.file);
     let clients: Vec<ClientId> = world.clients().collect();
 
@@ -63,7 +63,7 @@ fn start_reads(world: &mut World, moment: &Moment<'_>, ways: &[Option<ServerId>]
 
 /// Whether a read returns a result that satisfies `is_enough`, in three rounds. `None` if `is_over` holds first.
 fn answers(
-    moment: &Moment<'_>,
+    moment: &Truth<'_>,
     ways: &[Option<ServerId>],
     is_enough: impl Fn(Option<&Copy>) -> bool,
     is_over: impl Fn(&World) -> bool,
@@ -89,7 +89,7 @@ fn answers(
 }
 
 /// Whether a client can read the data. `None` if the ledger's reason changes while the reads are running.
-fn reads_data(moment: &Moment<'_>, may_be_corrupt: bool) -> Option<bool> {
+fn reads_data(moment: &Truth<'_>, may_be_corrupt: bool) -> Option<bool> {
     let reason = moment.world.ledger_reason(moment.file);
     // A server that was removed from the chain may still answer, but guarantees nothing.
     let in_sync = moment.world.group_status(moment.group()).map_or_default(|status| status.members);
@@ -108,21 +108,21 @@ fn reads_data(moment: &Moment<'_>, may_be_corrupt: bool) -> Option<bool> {
     answers(moment, &usual_and(&through), is_data, |world| world.ledger_reason(moment.file) != reason)
 }
 
-pub fn can_read(moment: &Moment<'_>) -> bool {
+pub fn can_read(moment: &Truth<'_>) -> bool {
     reads_data(moment, !moment.world.policy().checksums) != Some(false)
 }
 
 /// Whether no read returns the intact data. Without checksums, a read may still return corrupt bytes.
-pub fn cannot_read_intact(moment: &Moment<'_>) -> bool {
+pub fn cannot_read_intact(moment: &Truth<'_>) -> bool {
     reads_data(moment, false) != Some(true)
 }
 
-pub fn cannot_read(moment: &Moment<'_>) -> bool {
+pub fn cannot_read(moment: &Truth<'_>) -> bool {
     reads_data(moment, !moment.world.policy().checksums) != Some(true)
 }
 
 /// Whether each client's read fails with the slow links and disks left as they are, as they are in an audit.
-pub fn times_out(moment: &Moment<'_>) -> bool {
+pub fn times_out(moment: &Truth<'_>) -> bool {
     let mut world = moment.world.clone();
     let reads = start_reads(&mut world, moment, &[None]);
     while reads.iter().any(|read| world.outcome_of(*read).is_none()) {
@@ -132,19 +132,19 @@ pub fn times_out(moment: &Moment<'_>) -> bool {
 }
 
 /// Whether the site that some client asks finds no such file.
-pub fn is_absent_from_a_site(moment: &Moment<'_>) -> bool {
+pub fn is_absent_from_a_site(moment: &Truth<'_>) -> bool {
     moment.has_sites()
         && answers(moment, &[None], |copy| copy.is_none_or(|copy| copy.content.is_none()), |_| false) == Some(true)
 }
 
 /// Whether the data still exists, and a read through some member gets an answer.
-pub fn gets_answer(moment: &Moment<'_>) -> bool {
+pub fn gets_answer(moment: &Truth<'_>) -> bool {
     let members = moment.world.fixed_members(moment.group());
     moment.may_be_whole() && answers(moment, &usual_and(&members), |_| true, |_| false) == Some(true)
 }
 
 /// Whether reads fail to return the data, or no member that a client can reach is connected to enough copies.
-pub fn is_blocked(moment: &Moment<'_>) -> bool {
+pub fn is_blocked(moment: &Truth<'_>) -> bool {
     let world = &moment.world;
     let members = world.fixed_members(moment.group());
     let has_data = |member: &ServerId| {
@@ -163,7 +163,7 @@ pub fn is_blocked(moment: &Moment<'_>) -> bool {
 }
 
 /// Whether a read through this server gets no answer as long as the ledger and the server's copy stay the same.
-pub fn is_not_served_at_once(moment: &Moment<'_>, server: ServerId) -> bool {
+pub fn is_not_served_at_once(moment: &Truth<'_>, server: ServerId) -> bool {
     let file = moment.file;
     let world = &moment.world;
     let outage = world.outage(file);
@@ -176,7 +176,7 @@ pub fn is_not_served_at_once(moment: &Moment<'_>, server: ServerId) -> bool {
 }
 
 /// Whether no leader is elected even after every server has been started and every link restored.
-pub fn stays_without_leader(moment: &Moment<'_>) -> bool {
+pub fn stays_without_leader(moment: &Truth<'_>) -> bool {
     let mut world = calmed(moment);
     for server in world.servers().collect::<Vec<_>>() {
         for command in [Command::Resume { server }, Command::Restart { server }, Command::HealAll] {
@@ -188,7 +188,7 @@ pub fn stays_without_leader(moment: &Moment<'_>) -> bool {
 }
 
 /// Whether a server that runs and is connected stays without a write that its leader acknowledges.
-pub fn misses_new_writes(moment: &Moment<'_>, server: ServerId) -> bool {
+pub fn misses_new_writes(moment: &Truth<'_>, server: ServerId) -> bool {
     let mut world = calmed(moment);
     let leader = |world: &World| world.group_status(moment.group()).and_then(|status| status.leader);
     let _ = world.apply(Command::HealAll);

@@ -7,7 +7,7 @@ use replicarium::session::{CauseSearch, Fault, Finding, Scenario, Session};
 use replicarium::sim::{ServerId, Span};
 use replicarium::world::Command;
 
-use super::truth::Moment;
+use super::truth::Truth;
 use super::{ALL, analyses, diagnoses, experiments, from_the_start, ledger_statements, moments, why};
 use crate::pace::Pace;
 
@@ -29,7 +29,7 @@ fn snapshots() -> Vec<Session> {
     scripts.map(|script| script.played().session).flat_map(of_run).collect()
 }
 
-fn explained(session: &Session) -> impl Iterator<Item = (Moment<'_>, Vec<Claim>)> {
+fn explained(session: &Session) -> impl Iterator<Item = (Truth<'_>, Vec<Claim>)> {
     session.ledger().rows.into_iter().filter_map(|row| {
         let search = CauseSearch::new(session, &row.name).ok()?;
         Some((why::moment_of(session, &row, &search), search.claims().to_vec()))
@@ -119,7 +119,7 @@ fn a_loss_in_flight_that_is_blamed_on_another_server_is_rejected() {
 fn a_file_that_can_be_read_is_not_confirmed_as_unreadable() {
     let session = killed("three-copies", &[]);
     let world = session.copy_of_world();
-    let moment = Moment::new(&session, world.clone(), world.files().next().expect("there is a file"));
+    let moment = Truth::new(&session, world.clone(), world.files().next().expect("there is a file"));
     assert!(!experiments::times_out(&moment));
     let obstacles = [Obstacle::NotReady(ServerId(1)), Obstacle::NoServer].map(Claim::Obstacle);
     for forged in obstacles.into_iter().chain([Claim::Unreadable]) {
@@ -144,6 +144,6 @@ fn a_corrupt_copy_at_a_site_counts_only_if_its_log_has_the_update() {
     let server = ServerId(2);
     world.apply(Command::Rot { server, file: "a".to_owned(), bit: 0 }).expect("it has a copy");
     let file = world.files().next().expect("there is a file");
-    let holds = |session| Moment::new(session, world.clone(), file).confirms(&Claim::Holders(vec![server]));
+    let holds = |session| Truth::new(session, world.clone(), file).confirms(&Claim::Holders(vec![server]));
     assert_eq!([holds(&logged), holds(&never_logged)], [true, false]);
 }

@@ -19,7 +19,7 @@ use replicarium::world::{Command, EventKind, FileRequest, Placement, ReadFrom, W
 use replicarium_engine::say;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use self::truth::Moment;
+use self::truth::Truth;
 use crate::leaderless::{FILES, OTHER_FAULTS, TRANSIENT_FAULTS};
 use crate::model::{Failure, failure};
 use crate::options::pick;
@@ -225,7 +225,7 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
 }
 
 /// The ledger's reason, the risk and the outage of each file, and what the headline says of it.
-fn ledger_statements(session: &Session) -> Vec<(Moment<'_>, Statement)> {
+fn ledger_statements(session: &Session) -> Vec<(Truth<'_>, Statement)> {
     let (_, headline, detail) = session.ledger().headline_statements();
     let of_file = |file: FileId| {
         let world = session.copy_of_world();
@@ -233,13 +233,13 @@ fn ledger_statements(session: &Session) -> Vec<(Moment<'_>, Statement)> {
         let said = said
             .fold(say![Statement::quote(format!("{headline} {detail}"))], |all, (_, claim)| all.then(claim.clone()));
         let all = [Some(session.ledger_reason(file).1), session.risk(file), world.outage(file), Some(said)];
-        all.into_iter().flatten().map(move |statement| (Moment::new(session, world.clone(), file), statement))
+        all.into_iter().flatten().map(move |statement| (Truth::new(session, world.clone(), file), statement))
     };
     session.ledger().rows.into_iter().flat_map(|row| of_file(row.file)).collect()
 }
 
 /// The diagnosis of each failed operation, with the world as it was at the end of that operation.
-fn diagnoses(session: &Session) -> Vec<(Moment<'_>, Statement)> {
+fn diagnoses(session: &Session) -> Vec<(Truth<'_>, Statement)> {
     let mut earlier = session.clone();
     let diagnosis = |event: replicarium::world::Event| {
         let (EventKind::OperationRefused { operation, file, .. } | EventKind::OperationUnknown { operation, file, .. }) =
@@ -249,7 +249,7 @@ fn diagnoses(session: &Session) -> Vec<(Moment<'_>, Statement)> {
         };
         let world = world_at_end(&mut earlier, operation, event.at)?;
         let statement = world.failure(operation).expect("every failure has a diagnosis").clone();
-        Some((Moment { operation: Some(operation), ..Moment::new(session, world, file) }, statement))
+        Some((Truth { operation: Some(operation), ..Truth::new(session, world, file) }, statement))
     };
     session.events().about(Subject::Failure).filter_map(diagnosis).collect()
 }
@@ -269,7 +269,7 @@ fn world_at_end(session: &mut Session, operation: OperationId, at: Time) -> Opti
 }
 
 fn verify<'a>(
-    moment: &Moment<'_>,
+    moment: &Truth<'_>,
     mut claims: impl Iterator<Item = &'a Claim>,
     text: &impl std::fmt::Display,
 ) -> Result<(), Failure> {

@@ -11,7 +11,7 @@ use super::experiments;
 
 /// One file at one moment of a run.
 #[derive(Clone)]
-pub struct Moment<'a> {
+pub struct Truth<'a> {
     /// The run up to this moment, or further.
     pub session: &'a Session,
     pub world: World,
@@ -20,7 +20,7 @@ pub struct Moment<'a> {
     pub operation: Option<OperationId>,
 }
 
-impl<'a> Moment<'a> {
+impl<'a> Truth<'a> {
     pub fn new(session: &'a Session, world: World, file: FileId) -> Self {
         Self { session, world, file, operation: None }
     }
@@ -353,7 +353,7 @@ impl<'a> Moment<'a> {
             _ => None,
         });
         let may_be_it = |copy: &Copy| !copy.is_corrupt() && version.is_some_and(|version| copy.version >= version);
-        let anywhere = |at: &Moment<'_>, server, is_so: &dyn Fn(&Copy) -> bool| {
+        let anywhere = |at: &Truth<'_>, server, is_so: &dyn Fn(&Copy) -> bool| {
             at.on_disk(server).iter().chain(&at.in_memory(server)).any(is_so)
         };
         Some(match claim {

@@ -9,7 +9,7 @@ use replicarium::session::{CauseSearch, Explanation, Remedies, Scenario, Session
 use replicarium::sim::{EventId, OperationId, ServerId, Span, Time};
 use replicarium::world::{Command, Event, EventKind};
 
-use super::truth::Moment;
+use super::truth::Truth;
 use super::{CHECK, verify};
 use crate::model::{Failure, failure};
 
@@ -47,7 +47,7 @@ fn steps<'a>(session: &'a Session, found: &'a Explanation) -> impl DoubleEndedIt
 
 /// The current moment, with the write that the explanation follows: the lost write, or else the first acknowledged or
 /// logged one that it lists.
-pub fn moment_of<'a>(session: &'a Session, row: &LedgerRow, search: &CauseSearch) -> Moment<'a> {
+pub fn moment_of<'a>(session: &'a Session, row: &LedgerRow, search: &CauseSearch) -> Truth<'a> {
     let write = |is_acknowledged| {
         steps(session, search.explanation()).find_map(|event| match event.kind {
             EventKind::OperationDone { operation, .. } if is_acknowledged => Some(operation),
@@ -56,10 +56,7 @@ pub fn moment_of<'a>(session: &'a Session, row: &LedgerRow, search: &CauseSearch
         })
     };
     let lost = session.describe(row.file).and_then(|file| file.lost).map(|lost| lost.operation);
-    Moment {
-        operation: lost.or(write(true)).or(write(false)),
-        ..Moment::new(session, session.copy_of_world(), row.file)
-    }
+    Truth { operation: lost.or(write(true)).or(write(false)), ..Truth::new(session, session.copy_of_world(), row.file) }
 }
 
 /// Repeats the run up to now, with only the faults whose events `keeps` accepts.

@@ -2,7 +2,7 @@
 
 use super::model::counted;
 use super::{CANDIDATES_LIMIT, Key, anomaly};
-use crate::history::{Edit, Moment};
+use crate::history::{Edit, HistoryTime};
 use crate::report::{Anomaly, AnomalyKind};
 use crate::wording::{after, count, noun, past};
 
@@ -12,7 +12,7 @@ pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
         let Edit::Increment(by) = edit else { return None };
         steps.push((*by).into());
     }
-    let end = |index: usize| key.edits[index].1.outcome.moment().unwrap_or(Moment::new(u64::MAX, u64::MAX));
+    let end = |index: usize| key.edits[index].1.outcome.moment().unwrap_or(HistoryTime::new(u64::MAX, u64::MAX));
     let mut by_end: Vec<usize> = (0..steps.len()).collect();
     by_end.sort_by_key(|&index| end(index));
     let by_start: Vec<usize> = (0..steps.len()).collect();
@@ -98,7 +98,7 @@ pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
 }
 
 /// For each end of a read, in order: the highest value read so far, and the read that returned it.
-fn highest_reads(key: &Key<'_>) -> Vec<(Moment, i128, usize)> {
+fn highest_reads(key: &Key<'_>) -> Vec<(HistoryTime, i128, usize)> {
     let mut highest = (i128::MIN, 0);
     let next = |place: usize| {
         let (id, _, end, text) = key.reads[place];

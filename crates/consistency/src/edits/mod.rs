@@ -9,7 +9,7 @@ mod set;
 mod table;
 
 pub(crate) use self::model::Model;
-use crate::history::{Call, Edit, History, Moment, Operation, Outcome, TimeUnit};
+use crate::history::{Call, Edit, History, HistoryTime, Operation, Outcome, TimeUnit};
 use crate::report::{Anomaly, AnomalyKind, Blame, BlameKind};
 use crate::wording::noun;
 
@@ -25,7 +25,7 @@ struct Key<'a> {
     /// Those that failed.
     failed: Vec<(usize, &'a Operation, &'a Edit)>,
     /// The reads with their ends and results, by invocation. An absent value is empty.
-    reads: Vec<(usize, &'a Operation, Moment, &'a str)>,
+    reads: Vec<(usize, &'a Operation, HistoryTime, &'a str)>,
 }
 
 /// The lost and doubled operations of a key, and then its stale reads. None unless it has only reads, and either
@@ -68,7 +68,7 @@ pub(crate) fn blame(history: &History, anomaly: &Anomaly) -> Blame {
 
 impl Key<'_> {
     /// A read that shows a failed edit, if this one failed and had begun by the read's end.
-    fn rolled_back(&self, read: usize, end: Moment, wanted: &Edit, fact: &str) -> Option<Anomaly> {
+    fn rolled_back(&self, read: usize, end: HistoryTime, wanted: &Edit, fact: &str) -> Option<Anomaly> {
         let begun = &self.failed[..self.failed.partition_point(|(_, one, _)| one.invoked <= end)];
         let (id, failed, _) = begun.iter().rev().take(CANDIDATES_LIMIT).find(|(.., edit)| *edit == wanted)?;
         let sentence = format!("{fact}, as if the {} had counted although it failed.", noun(failed));

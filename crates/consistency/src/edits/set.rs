@@ -3,7 +3,7 @@
 use super::model::lines;
 use super::table::Table;
 use super::{Key, anomaly};
-use crate::history::{Call, Edit, Moment};
+use crate::history::{Call, Edit, HistoryTime};
 use crate::report::{Anomaly, AnomalyKind};
 use crate::wording::{count, noun, shown};
 
@@ -13,9 +13,9 @@ struct Item<'a> {
     is_initial: bool,
     is_removed: bool,
     /// Its first addition, and when that began.
-    added: Option<(Moment, usize)>,
+    added: Option<(HistoryTime, usize)>,
     /// The first acknowledged addition or read that shows it, and when that ended.
-    known: Option<(Moment, usize)>,
+    known: Option<(HistoryTime, usize)>,
     /// The last read that has it.
     read_by: Option<usize>,
     is_reported: bool,
@@ -37,7 +37,7 @@ impl<'a> Items<'a> {
 pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
     let mut items = Items { numbers: Table::default(), all: Vec::new() };
     lines(key.initial).for_each(|line| items.get(line).is_initial = true);
-    let earlier = |known: Option<(Moment, usize)>, new| Some(known.map_or(new, |known| known.min(new)));
+    let earlier = |known: Option<(HistoryTime, usize)>, new| Some(known.map_or(new, |known| known.min(new)));
     for &(id, operation, edit) in &key.edits {
         match edit {
             Edit::Add(value) => {

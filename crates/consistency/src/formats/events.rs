@@ -10,7 +10,7 @@ use super::error::ReadError;
 use super::file::{HistoryFile, Notation};
 use super::input::{OPERATIONS_LIMIT, Size, no_operations, push, too_many};
 use super::models;
-use crate::history::{Call, History, Moment, Operation, Outcome, TimeUnit, Value};
+use crate::history::{Call, History, HistoryTime, Operation, Outcome, TimeUnit, Value};
 use crate::wording::count;
 
 #[derive(Default)]
@@ -184,8 +184,8 @@ impl Events {
     }
 }
 
-fn moment(index: usize) -> Moment {
-    Moment::from(index as u64 + 1)
+fn moment(index: usize) -> HistoryTime {
+    HistoryTime::from(index as u64 + 1)
 }
 
 fn split_tuple(event: &mut Event) -> Result<(), ReadError> {
@@ -225,7 +225,7 @@ fn call(event: &Event, strings: bool) -> Result<Call, ReadError> {
     })
 }
 
-fn outcome(completion: &Event, at: Moment, strings: bool) -> Outcome {
+fn outcome(completion: &Event, at: HistoryTime, strings: bool) -> Outcome {
     match completion.kind {
         Kind::Ok if completion.function.is_read() => Outcome::Read(at, value(&completion.value, strings)),
         Kind::Ok => Outcome::Ok(at),

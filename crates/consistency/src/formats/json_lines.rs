@@ -11,7 +11,7 @@ use super::error::ReadError;
 use super::file::{HistoryFile, Notation};
 use super::input::{NOT_TEXT, OPERATIONS_LIMIT, Size, Window, push, too_long, too_many};
 use super::json::reason;
-use crate::history::{Call, Edit, History, Moment, Operation, Outcome, TimeUnit, Value};
+use crate::history::{Call, Edit, History, HistoryTime, Operation, Outcome, TimeUnit, Value};
 use crate::wording::shown;
 
 const FORMAT: &str = "replicarium-history";
@@ -271,12 +271,12 @@ fn value(field: &str, json: Option<&Json>) -> Result<Option<Value>, String> {
     }
 }
 
-fn moment(field: &str, json: Option<&Json>) -> Result<Moment, String> {
+fn moment(field: &str, json: Option<&Json>) -> Result<HistoryTime, String> {
     let moment = match json {
         Some(Json::Array(pair)) if pair.len() == 2 => {
-            pair[0].as_u64().zip(pair[1].as_u64()).map(|(time, sequence)| Moment::new(time, sequence))
+            pair[0].as_u64().zip(pair[1].as_u64()).map(|(time, sequence)| HistoryTime::new(time, sequence))
         }
-        _ => json.and_then(Json::as_u64).map(Moment::from),
+        _ => json.and_then(Json::as_u64).map(HistoryTime::from),
     };
     moment.ok_or_else(|| format!("\"{field}\" must be given as an integer from 0, or as [time, sequence]."))
 }
@@ -365,6 +365,6 @@ fn value_json(value: &Value) -> Json {
     }
 }
 
-fn moment_json(moment: Moment) -> Json {
+fn moment_json(moment: HistoryTime) -> Json {
     if moment.sequence == 0 { moment.time.into() } else { serde_json::json!([moment.time, moment.sequence]) }
 }

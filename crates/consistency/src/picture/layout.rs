@@ -1,7 +1,7 @@
 //! Chooses the operations of a picture and places them.
 
 use super::model::{Bar, Picture, Point, Row, Scale, Status, View};
-use crate::history::{Call, History, Moment, Operation, Outcome, TimeUnit};
+use crate::history::{Call, History, HistoryTime, Operation, Outcome, TimeUnit};
 use crate::report::{KeyReport, Level, Verdict};
 use crate::wording::{count, duration, label, place, shown};
 
@@ -72,7 +72,7 @@ impl Picture {
     }
 }
 
-fn last_moment(operation: &Operation) -> Moment {
+fn last_moment(operation: &Operation) -> HistoryTime {
     operation.outcome.moment().unwrap_or(operation.invoked)
 }
 
@@ -128,20 +128,21 @@ struct Axis {
     window: (u64, u64),
     scale: Scale,
     /// The distinct moments in the window, ascending.
-    moments: Vec<Moment>,
+    moments: Vec<HistoryTime>,
 }
 
 impl Axis {
     fn new(all: &[Operation], ids: &[usize], window: (u64, u64), scale: Scale) -> Self {
         let ends = ids.iter().flat_map(|&id| [all[id].invoked, last_moment(&all[id])]);
-        let mut moments: Vec<Moment> = ends.filter(|moment| (window.0..=window.1).contains(&moment.time)).collect();
+        let mut moments: Vec<HistoryTime> =
+            ends.filter(|moment| (window.0..=window.1).contains(&moment.time)).collect();
         moments.sort_unstable();
         moments.dedup();
         Self { window, scale, moments }
     }
 
     #[expect(clippy::cast_precision_loss, reason = "positions are only drawn")]
-    fn position(&self, moment: Moment) -> f32 {
+    fn position(&self, moment: HistoryTime) -> f32 {
         let (from, to) = self.window;
         match self.scale {
             _ if moment.time < from => 0.0,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use rand_core::{Rng, SeedableRng};
 use rand_pcg::Pcg32;
 use replicarium_consistency::{
-    AnomalyKind, Answer, Call, Edit, History, Level, Moment, Operation, Outcome, TimeUnit, Value, check,
+    AnomalyKind, Answer, Call, Edit, History, HistoryTime, Level, Operation, Outcome, TimeUnit, Value, check,
 };
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester, SequentialSpec};
 
@@ -187,7 +187,7 @@ fn a_counter_is_absent_only_if_it_has_no_initial_value() {
 
 #[test]
 fn an_edit_without_an_ack_is_named_if_a_read_shows_it() {
-    let failed = Outcome::Failed(Moment::new(1, 0));
+    let failed = Outcome::Failed(HistoryTime::new(1, 0));
     for (edit, outcome, reads, keyword, words) in [
         (Edit::Increment(5), failed.clone(), &["5"][..], "rolled-back read", "by 5 had counted although it failed"),
         (Edit::Add("a".into()), failed, &["a"], "rolled-back read", "of a had counted although it failed"),
@@ -195,10 +195,14 @@ fn an_edit_without_an_ack_is_named_if_a_read_shows_it() {
         (Edit::Increment(5), Outcome::Unknown, &["five"], "unwritten value", "which is no integer"),
     ] {
         let mut history = History::new(TimeUnit::Order);
-        history.push(Operation::new("C1", "x", Call::Edit(edit), Moment::new(0, 0), outcome)).expect("it is valid");
+        history
+            .push(Operation::new("C1", "x", Call::Edit(edit), HistoryTime::new(0, 0), outcome))
+            .expect("it is valid");
         for (time, value) in (2..).step_by(2).zip(reads) {
-            let outcome = Outcome::Read(Moment::new(time + 1, 0), Some((*value).into()));
-            history.push(Operation::new("C2", "x", Call::Read, Moment::new(time, 0), outcome)).expect("it is valid");
+            let outcome = Outcome::Read(HistoryTime::new(time + 1, 0), Some((*value).into()));
+            history
+                .push(Operation::new("C2", "x", Call::Read, HistoryTime::new(time, 0), outcome))
+                .expect("it is valid");
         }
         let report = check(&history);
         let found: Vec<_> = report.anomalies().collect();

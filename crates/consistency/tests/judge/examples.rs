@@ -2,7 +2,8 @@
 
 use replicarium_consistency::picture::{Picture, View};
 use replicarium_consistency::{
-    AnomalyKind, Answer, Call, History, InvalidOperation, Level, Moment, Operation, Outcome, TimeUnit, Value, check,
+    AnomalyKind, Answer, Call, History, HistoryTime, InvalidOperation, Level, Operation, Outcome, TimeUnit, Value,
+    check,
 };
 
 fn write(value: &str, start: u64, outcome: Outcome) -> Operation {
@@ -114,7 +115,7 @@ fn a_session_guarantee_without_a_proof_is_unknown() {
 fn equal_moments_are_concurrent_unless_a_sequence_orders_them() {
     let mut operations = [write("v2", 10, Outcome::ok(20)), read("C2", "v1", 20)];
     assert_eq!(check(&history(&operations)).holds(Level::Linearizable), Answer::Yes);
-    operations[1].invoked = Moment::new(20, 1);
+    operations[1].invoked = HistoryTime::new(20, 1);
     assert_eq!(check(&history(&operations)).holds(Level::Linearizable), Answer::No);
 }
 

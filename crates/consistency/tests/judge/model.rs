@@ -1,6 +1,6 @@
 //! Slow, direct models that share no code with the judge.
 
-use replicarium_consistency::{Call, History, LinearizationPoint, Moment, Operation, Outcome, Value};
+use replicarium_consistency::{Call, History, HistoryTime, LinearizationPoint, Operation, Outcome, Value};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester, SequentialSpec};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -76,7 +76,7 @@ pub fn assert_valid_order(history: &History, points: &[LinearizationPoint]) {
     let all = history.operations();
     let mut register = initial(history);
     let mut seen = vec![false; all.len()];
-    let mut latest_start = Moment::default();
+    let mut latest_start = HistoryTime::default();
     let mut time = 0;
     for point in points {
         let operation = &all[point.operation];

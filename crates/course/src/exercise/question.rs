@@ -21,7 +21,7 @@ pub struct Question {
     /// The answers, in the order of the file. Empty if the question asks for a moment.
     pub answers: Vec<PossibleAnswer>,
     /// The moment to find, if the question asks for one.
-    pub moment: Option<Moment>,
+    pub moment: Option<MomentQuestion>,
 }
 
 /// An answer to choose.
@@ -49,7 +49,7 @@ pub struct PossibleAnswer {
 
 /// A moment to find on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Moment {
+pub struct MomentQuestion {
     /// The event to find.
     pub of: MomentOf,
     /// The affected file.
@@ -83,7 +83,7 @@ pub enum Right {
     /// Whether each answer is right, in the order of the file.
     Answers(Vec<bool>),
     /// The moment, counted from when the learner enters. `None` if it doesn't occur in this variant.
-    Moment(Option<Span>),
+    MomentQuestion(Option<Span>),
 }
 
 impl Question {
@@ -110,7 +110,7 @@ impl Question {
                     ),
                 }
             }
-            Right::Moment(moment) => {
+            Right::MomentQuestion(moment) => {
                 let Some(found) = parse_span(given) else {
                     let message = "The answer must be a time, such as 521 ms.";
                     return (false, message.to_owned());
@@ -142,7 +142,7 @@ impl Question {
                 let index = right.iter().position(|is_right| *is_right)?;
                 self.answers.get(index).map(|answer| answer.id.clone())
             }
-            Right::Moment(moment) => moment.map(exact_span),
+            Right::MomentQuestion(moment) => moment.map(exact_span),
         }
     }
 }
@@ -155,7 +155,7 @@ impl PossibleAnswer {
     }
 }
 
-impl Moment {
+impl MomentQuestion {
     pub(crate) fn found(&self, attempt: &Attempt) -> Option<Span> {
         let session = &attempt.session;
         let loss = session.losses().into_iter().find(|loss| session.file_name(loss.file) == self.file)?;

@@ -378,7 +378,7 @@ fn check_missed(exercise: &Exercise, trial: &Trial, grade: &Grade, part: &str, f
             (true, true) => findings.add(part, format!("it meets {}, although `misses` lists it", one.id)),
             // In version 1, `misses` may list only what the partial checks found.
             (false, false) if exercise.version > 1 || !exercise.has_partial_check(&one.id) => {
-                findings.add(part, format!("it misses {} too: {}", one.id, reason(grade, one)))
+                findings.add(part, format!("it misses {} too: {}", one.id, reason(grade, one)));
             }
             (true, false) | (false, _) => {}
         }
@@ -433,8 +433,8 @@ fn check_variant(exercise: &Exercise, seed: u64, findings: &mut Findings) -> Res
 
 fn check_right(question: &Question, right: &Right, part: &str, seed: u64, findings: &mut Findings) {
     match right {
-        Right::Moment(None) => findings.add_under(seed, part, "there is no such moment in the run"),
-        Right::Moment(Some(_)) => {}
+        Right::MomentQuestion(None) => findings.add_under(seed, part, "there is no such moment in the run"),
+        Right::MomentQuestion(Some(_)) => {}
         Right::Answers(right) => {
             match right.iter().filter(|is_right| **is_right).count() {
                 1 => {}

@@ -27,7 +27,7 @@ impl Deciding {
             return Ok(None);
         };
         if let Some(moment) = &question.moment {
-            return Ok(Some(Right::Moment(moment.found(own))));
+            return Ok(Some(Right::MomentQuestion(moment.found(own))));
         }
         let Some(answer) = question.answers.get(self.right.len()) else {
             return Ok(Some(Right::Answers(core::mem::take(&mut self.right))));

@@ -40,7 +40,7 @@ impl AnswerVerdict {
             _ => because,
         };
         let (moment, correction) = match right {
-            Right::Moment(at) => (*at, at.map(|at| (shown_span(at), because.clone()))),
+            Right::MomentQuestion(at) => (*at, at.map(|at| (shown_span(at), because.clone()))),
             Right::Answers(_) => {
                 let correct = question.solution(right).and_then(|id| option(&id));
                 (None, correct.map(|one| (one.text.clone(), with_note(&one.id, one.because.clone()))))

@@ -279,7 +279,7 @@ fn check_answers(variant: &Exercise, run: &Attempt) -> Result<(), Refusal> {
     for question in variant.predict.iter().chain(variant.asked()) {
         let right = match question.right(variant, run)? {
             Right::Answers(answers) => answers.into_iter().filter(|is_right| *is_right).count(),
-            Right::Moment(moment) => usize::from(moment.is_some()),
+            Right::MomentQuestion(moment) => usize::from(moment.is_some()),
         };
         if right != 1 {
             return Err(Refusal::NoSingleAnswer { question: question.ask.clone(), right, seed: variant.seed });

@@ -28,7 +28,7 @@ use crate::panes::figures::{Figures, FiguresPane};
 use crate::panes::inspector::Inspector;
 use crate::panes::ledger::LedgerPane;
 use crate::spacetime::card::{EventCard, EventDetails};
-use crate::spacetime::moment::{Moment, MomentStage};
+use crate::spacetime::moment::{MomentStage, SelectedMoment};
 use crate::violations::ViolationView;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -59,7 +59,7 @@ pub(crate) struct Props {
     /// The details of the event selected in the space-time diagram.
     pub(crate) event: Option<Shared<EventDetails>>,
     /// The stage at the time of that event, while the diagram is shown.
-    pub(crate) moment: Option<Shared<Moment>>,
+    pub(crate) moment: Option<Shared<SelectedMoment>>,
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,

@@ -15,7 +15,7 @@ use crate::stage::handle::{Frame, Handle};
 
 /// What is shown of a moment.
 #[derive(Clone, PartialEq)]
-pub(crate) struct Moment {
+pub(crate) struct SelectedMoment {
     /// The selected event; none for the present.
     event: Option<EventId>,
     frame: Frame,
@@ -28,7 +28,7 @@ pub(crate) struct Moment {
 /// The moment that is shown, and the replay towards the next one.
 #[derive(Default)]
 pub(crate) struct Moments {
-    pub(crate) shown: Option<Shared<Moment>>,
+    pub(crate) shown: Option<Shared<SelectedMoment>>,
     pub(crate) handle: Handle,
     visit: Option<(EventId, Visit)>,
 }
@@ -56,7 +56,7 @@ impl Moments {
         };
         let handle = self.handle.clone();
         let start = session.start();
-        self.shown = Some(Shared::new(Moment { event, frame, handle, marked, start }));
+        self.shown = Some(Shared::new(SelectedMoment { event, frame, handle, marked, start }));
     }
 
     /// Whether the replay has yet to reach the selected event.
@@ -87,7 +87,7 @@ fn frame_of(details: &EventDetails, session: &Session) -> Frame {
     Frame { view: Shared::new(view), scene: Shared::new(scene) }
 }
 
-impl Moment {
+impl SelectedMoment {
     /// Draws its messages, which for the present are the `live` ones.
     pub(crate) fn paint(&self, live: Traffic<'_>) {
         let Frame { view, scene } = &self.frame;
@@ -97,14 +97,14 @@ impl Moment {
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) moment: Shared<Moment>,
+    pub(crate) moment: Shared<SelectedMoment>,
     pub(crate) act: Callback<Act>,
 }
 
 /// A stage without controls.
 #[component]
 pub(crate) fn MomentStage(Props { moment, act }: &Props) -> Html {
-    let Moment { event, frame, handle, marked, start } = Moment::clone(moment);
+    let SelectedMoment { event, frame, handle, marked, start } = SelectedMoment::clone(moment);
     // The present's view may be older than now, so it has no time.
     let at = event.map(|_| clock(frame.view.now, start));
     let label = at.as_ref().map_or_else(|| "The stage now".to_owned(), |at| format!("The stage at {at}"));

@@ -143,8 +143,6 @@ mod tests {
             [labels[0].as_str(), &labels[5], &labels[DEFAULT_SPEED], &labels[13]],
             ["60×", "1×", "1/25×", "1/1000×"]
         );
-        let plain: Vec<&str> = labels.iter().map(|label| label.trim_end_matches('×')).collect();
-        assert_eq!(plain, replicarium_course::SPEEDS, "exercises name the speeds of the page");
         let mut pacer = Pacer::default();
         pacer.frame(0.0, 0);
         assert_eq!(pacer.frame(16.0, 0), Span::from_millis(960));

@@ -4,7 +4,7 @@ use replicarium_engine::world::{Command, View};
 use replicarium_session::Session;
 use replicarium_table::advice::next::{after_fault, outage};
 use replicarium_table::advice::remedy;
-use replicarium_table::advice::remedy::Remedy;
+use replicarium_table::advice::remedy::Recommendation;
 use replicarium_table::verdicts::Verdicts;
 
 use crate::action::is_service;
@@ -27,17 +27,19 @@ pub fn hint(session: &Session, view: &View, verdicts: &Verdicts) -> Hint {
         None => caption(&Beat::Summary, session, view, verdicts).text(),
     };
     let urgent = remedy::of_services(verdicts).or_else(|| remedy::most_urgent(session, view));
-    if let Some(Remedy { reason, label, command }) = urgent {
+    if let Some(Recommendation { reason, label, command }) = urgent {
         let advice = session.named(format!("{reason} {label}."));
         return Hint { text: format!("{state} {advice}"), button: Some((label, command)) };
     }
     let next = after_fault(session, view);
     let advice = match &next {
-        Some(Remedy { reason, label, command: Command::Promote { .. } | Command::TakeOver { .. } }) => {
+        Some(Recommendation { reason, label, command: Command::Promote { .. } | Command::TakeOver { .. } }) => {
             format!("{reason} {label}, or wait.")
         }
-        Some(Remedy { label, command: Command::Read { .. }, .. }) => format!("{label} to check that it survived."),
-        Some(Remedy { label, .. }) => format!("{label} when you are ready."),
+        Some(Recommendation { label, command: Command::Read { .. }, .. }) => {
+            format!("{label} to check that it survived.")
+        }
+        Some(Recommendation { label, .. }) => format!("{label} when you are ready."),
         None if is_service(view) => "Click a server to crash it, and watch which one handles the calls.".to_owned(),
         None => "Write a file and watch it spread, or click a server to break it.".to_owned(),
     };

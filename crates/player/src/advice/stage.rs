@@ -5,7 +5,7 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::world::{Command, CopyView, ServerStatus, ServerView};
 use replicarium_table::advice::remedy;
-use replicarium_table::advice::remedy::Remedy;
+use replicarium_table::advice::remedy::Recommendation;
 use replicarium_table::caption::Topic;
 use replicarium_table::origin::{ADDED_SERVERS_LIMIT, has_workload};
 
@@ -183,7 +183,7 @@ impl Adviser<'_> {
     fn promotion(&self) -> Option<Suggestion> {
         let session = self.run.session();
         session.commands()[..session.given()].iter().find(|timed| timed.command.is_fault())?;
-        let Remedy { reason, label, command } = remedy::promotion(self.run.view())?;
+        let Recommendation { reason, label, command } = remedy::promotion(self.run.view())?;
         let text = session.named(format!("{reason} {label}."));
         Some(Suggestion { text, step: NextPress::Act(Action::Give(command)) })
     }

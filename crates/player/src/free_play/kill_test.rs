@@ -9,7 +9,7 @@ use replicarium_table::claim::guide::GuideFact;
 use replicarium_table::claim::service::ServiceFact;
 use replicarium_table::evidence::Evidence;
 
-use super::guide::website::{Kill, Moment, OBSERVATION, with_kill};
+use super::guide::website::{GuideFrame, Kill, OBSERVATION, with_kill};
 use super::motion::Motion;
 
 /// The kills are played so many times as fast as an experiment.
@@ -83,13 +83,13 @@ impl KillTest {
         }
     }
 
-    pub(super) fn moment(&self) -> Moment {
+    pub(super) fn moment(&self) -> GuideFrame {
         let Kill { server, sample, trouble } = &self.kills[self.passed];
         let mut samples: Vec<_> = self.kills[..self.passed].iter().map(|kill| kill.sample.clone()).collect();
         if self.is_playing() {
             let evidence = Evidence { samples, live: Some(sample.title.clone()), are_tests: true, stale_read: None };
             let advice = Advice::hint("Each server is killed in its own copy of your cluster.");
-            return Moment::new(ServiceFact::Guide(GuideFact::Killing(*server)), advice, evidence);
+            return GuideFrame::new(ServiceFact::Guide(GuideFact::Killing(*server)), advice, evidence);
         }
         samples.push(sample.clone());
         let fact = match trouble {
@@ -98,6 +98,6 @@ impl KillTest {
         };
         let advice =
             Advice::with_step("This is a copy of your cluster. What does it lack?", "Try again", Step::EndAttack);
-        Moment::new(ServiceFact::Guide(fact), advice, Evidence { samples, are_tests: true, ..Evidence::default() })
+        GuideFrame::new(ServiceFact::Guide(fact), advice, Evidence { samples, are_tests: true, ..Evidence::default() })
     }
 }

@@ -1,7 +1,7 @@
 //! What the clients of a run saw, as a history for the consistency judge.
 
 use replicarium_consistency::{
-    Budget, Call, History, Moment, Operation, Outcome, Report, TimeUnit, Value, check_within,
+    Budget, Call, History, HistoryTime, Operation, Outcome, Report, TimeUnit, Value, check_within,
 };
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::{Epoch, Version};
@@ -58,9 +58,9 @@ struct Started {
     kind: OperationKind,
     file: FileId,
     event: EventId,
-    at: Moment,
+    at: HistoryTime,
     is_opening: bool,
-    end: Option<(Moment, End)>,
+    end: Option<(HistoryTime, End)>,
 }
 
 impl Started {
@@ -130,7 +130,7 @@ impl HistoryRecorder {
     }
 
     fn observe(&mut self, session: &Session, event: &Event) {
-        let at = || Moment::new(event.at.since(session.start().min(event.at)).as_micros(), event.id.0);
+        let at = || HistoryTime::new(event.at.since(session.start().min(event.at)).as_micros(), event.id.0);
         let (operation, end) = match event.kind {
             EventKind::OperationStarted { operation, client, kind, file } => {
                 let is_opening = event.at < session.start();
@@ -178,7 +178,7 @@ impl HistoryRecorder {
         }
     }
 
-    fn end_call(&mut self, call: OperationId, read: OperationId, at: Moment) {
+    fn end_call(&mut self, call: OperationId, read: OperationId, at: HistoryTime) {
         let (Some(call), Some(read)) = (self.position(call), self.position(read)) else { return };
         let Started { id, file, end: Some((_, end)), .. } = self.operations[read] else { return };
         let call = &mut self.operations[call];

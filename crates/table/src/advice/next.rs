@@ -5,7 +5,7 @@ use replicarium_engine::world::{Command, Importance, OperationKind, OutcomeView,
 use replicarium_session::Session;
 use replicarium_stage::words::short_name;
 
-use super::remedy::{self, Remedy};
+use super::remedy::{self, Recommendation};
 use super::{Advice, Offer, Step};
 use crate::grid::Grid;
 
@@ -20,12 +20,12 @@ pub fn beside_table(session: &Session, view: &View, grid: &Grid) -> Advice {
         None if grid.files().next().is_none() => "Write a file, and watch where it goes.".to_owned(),
         None => "Kill a server. Which files survive?".to_owned(),
     };
-    let offer = button.map(|Remedy { label, command, .. }| Offer { label, step: Step::Give(command) });
+    let offer = button.map(|Recommendation { label, command, .. }| Offer { label, step: Step::Give(command) });
     Advice { offer, ..Advice::hint(text) }
 }
 
 /// A fault ends only after the user has seen what survives it.
-pub fn after_fault(session: &Session, view: &View) -> Option<Remedy> {
+pub fn after_fault(session: &Session, view: &View) -> Option<Recommendation> {
     remedy::promotion(view).or_else(|| read(session, view)).or_else(|| remedy::end_fault(view))
 }
 
@@ -43,7 +43,7 @@ pub fn outage(session: &Session, view: &View) -> Option<String> {
 }
 
 /// A readable file, if a server is down and no read has been tried since the last fault. A restore comes first.
-fn read(session: &Session, view: &View) -> Option<Remedy> {
+fn read(session: &Session, view: &View) -> Option<Recommendation> {
     if session.world().is_restoring() {
         return None;
     }
@@ -53,5 +53,5 @@ fn read(session: &Session, view: &View) -> Option<Remedy> {
     let is_read = reads.any(|read| !matches!(read.outcome, OutcomeView::Refused(_) | OutcomeView::Unknown));
     let row = view.ledger.rows.iter().find(|row| !is_read && matches!(row.verdict, Verdict::Safe | Verdict::AtRisk))?;
     let command = Command::Read { file: row.name.clone(), from: ReadFrom::Primary };
-    Some(Remedy { reason: String::new(), label: format!("Read {}", row.name), command })
+    Some(Recommendation { reason: String::new(), label: format!("Read {}", row.name), command })
 }

@@ -10,7 +10,7 @@ use replicarium_stage::words::short_name;
 use crate::grid::column::ServerState;
 use crate::verdicts::Verdicts;
 
-pub struct Remedy {
+pub struct Recommendation {
     /// Whole sentences.
     pub reason: String,
     /// The command as an imperative, for its button.
@@ -18,7 +18,7 @@ pub struct Remedy {
     pub command: Command,
 }
 
-impl Remedy {
+impl Recommendation {
     fn new(reason: String, intervention: Intervention, command: Command) -> Self {
         Self { reason, label: intervention.to_string(), command }
     }
@@ -31,17 +31,17 @@ impl Remedy {
 }
 
 /// What the adjustable file that is worst off waits for, if the cluster can't end that wait by itself.
-pub fn most_urgent(session: &Session, view: &View) -> Option<Remedy> {
+pub fn most_urgent(session: &Session, view: &View) -> Option<Recommendation> {
     let stored = view.ledger.rows.iter().filter(|row| row.verdict.is_intact() && row.verdict != Verdict::Deleted);
     let adjustable = stored.filter(|row| session.world().is_adjustable(row.file));
     let all = adjustable.filter_map(|row| session.advice(row.file));
-    all.min_by_key(|advice| !advice.blocker.stops_requests()).map(Remedy::of_engine)
+    all.min_by_key(|advice| !advice.blocker.stops_requests()).map(Recommendation::of_engine)
 }
 
 /// The first step against a service's outage or overload.
-pub fn of_services(verdicts: &Verdicts) -> Option<Remedy> {
+pub fn of_services(verdicts: &Verdicts) -> Option<Recommendation> {
     let steps = verdicts.all().iter().map(|verdict| &verdict.cure).find(|steps| !steps.is_empty())?;
-    let mut remedy = Remedy::of_engine(steps[0].clone());
+    let mut remedy = Recommendation::of_engine(steps[0].clone());
     if steps.len() > 1 {
         remedy.reason = format!("{} The fix takes {} steps, and this is the first.", remedy.reason, steps.len());
     }
@@ -49,7 +49,7 @@ pub fn of_services(verdicts: &Verdicts) -> Option<Remedy> {
 }
 
 /// The running server that is most up to date, while the cluster waits for an operator.
-pub fn promotion(view: &View) -> Option<Remedy> {
+pub fn promotion(view: &View) -> Option<Recommendation> {
     // An operator need not wait for the failure detector, which takes a minute in some real systems.
     let is_dead_primary =
         |server: &ServerView| view.coordinator.primary == Some(server.id) && server.status == ServerStatus::Killed;
@@ -63,28 +63,36 @@ pub fn promotion(view: &View) -> Option<Remedy> {
     };
     let server = view.servers.iter().filter(is_available).max_by_key(rank)?.id;
     let reason = "Failover is manual, and you are the operator.".to_owned();
-    Some(Remedy { reason, label: format!("Promote {server}"), command: Command::Promote { server } })
+    Some(Recommendation { reason, label: format!("Promote {server}"), command: Command::Promote { server } })
 }
 
 /// The end of one fault. A server that has lost its disk comes last, since it brings nothing back.
-pub fn end_fault(view: &View) -> Option<Remedy> {
+pub fn end_fault(view: &View) -> Option<Recommendation> {
     end_outage(view).or_else(|| Some(bring_back(first_with(ServerStatus::Killed, view)?, ServerState::Killed)))
 }
 
 /// The end of one fault that has destroyed nothing.
-pub fn end_outage(view: &View) -> Option<Remedy> {
+pub fn end_outage(view: &View) -> Option<Recommendation> {
     if let Some(node) = view.coordinator.nodes.iter().find(|node| !node.is_up).map(|node| node.id) {
         let reason = "The coordinator is down.".to_owned();
-        return Some(Remedy::new(reason, Intervention::RestartCoordinator(node), Command::RestartCoordinator { node }));
+        return Some(Recommendation::new(
+            reason,
+            Intervention::RestartCoordinator(node),
+            Command::RestartCoordinator { node },
+        ));
     }
     if view.links.iter().chain(&view.client_cuts).any(|link| link.cut) {
-        return Some(Remedy::new("Some links are cut.".to_owned(), Intervention::RestoreLinks, Command::HealAll));
+        return Some(Recommendation::new(
+            "Some links are cut.".to_owned(),
+            Intervention::RestoreLinks,
+            Command::HealAll,
+        ));
     }
     start_server(view)
 }
 
 /// Starts a server that still has its disk.
-pub fn start_server(view: &View) -> Option<Remedy> {
+pub fn start_server(view: &View) -> Option<Recommendation> {
     let paused = first_with(ServerStatus::Paused, view).map(|server| bring_back(server, ServerState::Paused));
     paused.or_else(|| Some(bring_back(first_with(ServerStatus::Crashed, view)?, ServerState::Crashed)))
 }
@@ -93,16 +101,18 @@ fn first_with(status: ServerStatus, view: &View) -> Option<ServerId> {
     view.servers.iter().find(|server| server.status == status).map(|server| server.id)
 }
 
-pub fn bring_back(server: ServerId, state: ServerState) -> Remedy {
-    let restart = |reason| Remedy::new(reason, Intervention::Restart(server), Command::Restart { server });
+pub fn bring_back(server: ServerId, state: ServerState) -> Recommendation {
+    let restart = |reason| Recommendation::new(reason, Intervention::Restart(server), Command::Restart { server });
     match state {
         ServerState::Killed => restart(format!("{server} can come back, but with an empty disk.")),
         ServerState::Crashed => restart(format!("{server} has crashed, and can come back with its disk.")),
-        ServerState::Paused => {
-            Remedy::new(format!("{server} is paused."), Intervention::Resume(server), Command::Resume { server })
-        }
+        ServerState::Paused => Recommendation::new(
+            format!("{server} is paused."),
+            Intervention::Resume(server),
+            Command::Resume { server },
+        ),
         ServerState::CutOff | ServerState::Running => {
-            Remedy::new(format!("{server} is cut off."), Intervention::RestoreLinks, Command::HealAll)
+            Recommendation::new(format!("{server} is cut off."), Intervention::RestoreLinks, Command::HealAll)
         }
     }
 }

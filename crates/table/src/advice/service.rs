@@ -2,7 +2,7 @@
 
 use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::{ServiceVerdict, SinglePoint};
-use replicarium_engine::world::{self, Command, Intervention, ServiceOption};
+use replicarium_engine::world::{self, Command, Intervention};
 use replicarium_stage::words::short_name;
 
 use super::situation::bring_back;

@@ -4,7 +4,7 @@ use replicarium_engine::world::{Command, Intervention, OutcomeView, Placement, T
 use replicarium_session::Session;
 use replicarium_stage::words::{list, short_name};
 
-use super::remedy::Remedy;
+use super::remedy::Recommendation;
 use super::{Advice, Rescue, Step, remedy};
 use crate::backup::RestorePreview;
 use crate::claim::writer::receivers;
@@ -153,7 +153,7 @@ impl<'a> Situation<'a> {
     fn advice_of_engine(&self, row: &FileRow) -> Option<Advice> {
         let advice = self.session.advice(row.file)?;
         let intervention = advice.intervention;
-        let Remedy { reason, label, command } = Remedy::of_engine(advice);
+        let Recommendation { reason, label, command } = Recommendation::of_engine(advice);
         Some(match intervention {
             Intervention::Promote(server, risk) | Intervention::ForceConfiguration(server, risk) => {
                 let in_brief = match risk {
@@ -388,6 +388,6 @@ pub(super) fn bring_back(column: &Column, reason: &str) -> Advice {
     because(reason, remedy::bring_back(column.id, column.state))
 }
 
-fn because(problem: &str, Remedy { reason, label, command }: Remedy) -> Advice {
+fn because(problem: &str, Recommendation { reason, label, command }: Recommendation) -> Advice {
     Advice::offer(reason, label, command).after(problem)
 }

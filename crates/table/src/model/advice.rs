@@ -51,13 +51,13 @@ fn has_adjustable_replicas(grid: &Grid) -> bool {
     grid.write_rules.is_some() && !grid.rows.is_empty() && grid.rows.iter().all(|row| row.wanted.is_some())
 }
 
-fn during_restore(now: &Situation<'_>) -> Advice {
-    let mut kept = now.grid.rows.iter().filter(|row| row.backup.is_some());
+fn during_restore(situation: &Situation<'_>) -> Advice {
+    let mut kept = situation.grid.rows.iter().filter(|row| row.backup.is_some());
     let waiting = kept.find_map(|row| {
-        Some(now.complete_write_quorum(row)?.after(&format!("The restore of {} waits.", short_name(&row.name))))
+        Some(situation.complete_write_quorum(row)?.after(&format!("The restore of {} waits.", short_name(&row.name))))
     });
     waiting.unwrap_or_else(|| {
-        next::beside_table(now.session, now.view, now.grid)
+        next::beside_table(situation.session, situation.view, situation.grid)
             .after(&TableClaim::Cluster(ClusterFact::Restoring).sentence())
     })
 }

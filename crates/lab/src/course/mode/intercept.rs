@@ -61,11 +61,7 @@ fn leaves(act: &Act) -> bool {
     matches!(
         act,
         Act::Restart(
-            RestartAct::BuiltIn(_)
-                | RestartAct::FromFile(_)
-                | RestartAct::FromChosenFile { .. }
-                | RestartAct::NewCluster(_)
-                | RestartAct::WithSeed(_)
+            RestartAct::BuiltIn(_) | RestartAct::FromFile(_) | RestartAct::NewCluster(_) | RestartAct::WithSeed(_)
         ) | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Fresh)
     )
 }

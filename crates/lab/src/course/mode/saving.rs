@@ -1,7 +1,7 @@
 //! Erases, imports and exports the student's progress, and saves submissions as files.
 
 use replicarium_course::progress::{Progress, StoredProgress};
-use replicarium_course::{Submission, with_checksum};
+use replicarium_course::with_checksum;
 use replicarium_engine::sim::Content;
 use replicarium_engine::text::{listed, quoted};
 use replicarium_scenario::decode_text;

@@ -10,7 +10,7 @@ use web_sys::Element;
 use yew::NodeRef;
 
 use super::card::EventDetails;
-use super::moment::{Moment, Moments};
+use super::moment::{Moments, SelectedMoment};
 use super::state::DiagramState;
 use super::{SpaceTimeAct, View};
 use crate::act::{Act, AnalysisAct, Export, ExportAct, PlaybackAct, Tab};
@@ -45,7 +45,7 @@ impl DiagramPanel {
     }
 
     /// The small stage beside the diagram.
-    pub(crate) fn moment(&self) -> Option<Shared<Moment>> {
+    pub(crate) fn moment(&self) -> Option<Shared<SelectedMoment>> {
         self.moments.shown.clone()
     }
 

@@ -26,7 +26,7 @@ use replicarium_table::verdicts::Verdicts;
 use replicarium_table::website::Scene;
 use serde::{Deserialize, Serialize};
 
-use self::website::{Kill, Memory, Moment};
+use self::website::{GuideFrame, Kill, Memory};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Topic {
@@ -111,7 +111,7 @@ impl Topic {
 pub(crate) struct LaterSteps {
     prompt: fn(&Guide, &Situation<'_>) -> Advice,
     is_done: fn(&Guide, &Situation<'_>) -> bool,
-    pub(super) website_moment: fn(WebsiteStep, &Situation<'_>, &mut Memory) -> Moment,
+    pub(super) website_moment: fn(WebsiteStep, &Situation<'_>, &mut Memory) -> GuideFrame,
     pub(super) play_scene: fn(&mut Session, Scene) -> Result<(), String>,
     pub(super) kill_each: fn(&Session) -> Vec<Kill>,
     /// The advice about services and settings, while no guide is shown.
@@ -152,39 +152,40 @@ impl Guide {
     }
 
     /// Moves on if the run shows the step's result.
-    pub(crate) fn observe(&mut self, now: &Situation<'_>, later: Option<LaterSteps>) {
-        if now.is_replay() {
+    pub(crate) fn observe(&mut self, situation: &Situation<'_>, later: Option<LaterSteps>) {
+        if situation.is_replay() {
             return;
         }
-        self.since = self.since.min(now.session.given());
+        self.since = self.since.min(situation.session.given());
         if let Topic::Website(step) = self.topic {
             // Only the visitor goes on to the next step. A changed solution has to be tested again.
-            if step == WebsiteStep::Finished && !self.commands(now).is_empty() {
+            if step == WebsiteStep::Finished && !self.commands(situation).is_empty() {
                 self.topic = Topic::Website(WebsiteStep::SinglePoints);
             }
             return;
         }
-        self.has_seen_problem |=
-            is_writing_twice(now.session, now.view) && now.grid.columns.iter().any(|column| column.has_queue);
+        self.has_seen_problem |= is_writing_twice(situation.session, situation.view)
+            && situation.grid.columns.iter().any(|column| column.has_queue);
         let is_done = match self.topic {
             // A visitor who has left no single copy need not destroy the cluster to see a loss.
             Topic::FirstLoss => {
-                now.grid.files().any(|row| row.status == Status::Lost)
-                    || least_copied(now).is_some_and(|row| row.placed.len() > 1 && row.has_replica())
+                situation.grid.files().any(|row| row.status == Status::Lost)
+                    || least_copied(situation).is_some_and(|row| row.placed.len() > 1 && row.has_replica())
             }
-            Topic::Failover => self.has_failed_over(now),
+            Topic::Failover => self.has_failed_over(situation),
             Topic::Off => false,
-            _ => later.is_some_and(|later| (later.is_done)(self, now)),
+            _ => later.is_some_and(|later| (later.is_done)(self, situation)),
         };
         if is_done {
-            *self = Self::at(self.topic.next(), now.session.given());
+            *self = Self::at(self.topic.next(), situation.session.given());
         }
     }
 
     /// The first loss stands under its own step's title, although its undo is the task of the second.
     /// So does the solution of the website's puzzle.
-    pub(crate) fn shown_topic(&self, now: &Situation<'_>) -> Topic {
-        let shows_first_loss = self.topic == Topic::Failover && now.loss.is_some() && self.since == now.session.given();
+    pub(crate) fn shown_topic(&self, situation: &Situation<'_>) -> Topic {
+        let shows_first_loss =
+            self.topic == Topic::Failover && situation.loss.is_some() && self.since == situation.session.given();
         match self.topic {
             _ if shows_first_loss => Topic::FirstLoss,
             Topic::Website(WebsiteStep::Finished) => Topic::Website(WebsiteStep::SinglePoints),
@@ -193,68 +194,73 @@ impl Guide {
     }
 
     /// The visitor's commands in this step.
-    fn commands<'a>(&self, now: &Situation<'a>) -> &'a [TimedCommand] {
-        &now.session.commands()[self.since..]
+    fn commands<'a>(&self, situation: &Situation<'a>) -> &'a [TimedCommand] {
+        &situation.session.commands()[self.since..]
     }
 
-    fn has_failed_over(&self, now: &Situation<'_>) -> bool {
-        let Some(kill) = self.commands(now).iter().rfind(|timed| matches!(timed.command, Command::Kill { .. })) else {
+    fn has_failed_over(&self, situation: &Situation<'_>) -> bool {
+        let Some(kill) = self.commands(situation).iter().rfind(|timed| matches!(timed.command, Command::Kill { .. }))
+        else {
             return false;
         };
-        let mut since = now.session.events().incidents().iter().rev().take_while(|event| event.at >= kill.at);
-        now.loss.is_none()
-            && !is_failing_over(now)
-            && stored(now).next().is_some()
-            && stored(now).all(|row| row.primary.is_some())
+        let mut since = situation.session.events().incidents().iter().rev().take_while(|event| event.at >= kill.at);
+        situation.loss.is_none()
+            && !is_failing_over(situation)
+            && stored(situation).next().is_some()
+            && stored(situation).all(|row| row.primary.is_some())
             && since.any(|event| {
-                promoted_for_file(&event.kind, now.session).is_some() && !now.session.concerns_nobody(event)
+                promoted_for_file(&event.kind, situation.session).is_some() && !situation.session.concerns_nobody(event)
             })
     }
 
     /// None if the guide has nothing to say, so that the usual advice applies.
-    pub(crate) fn prompt(&self, now: &Situation<'_>, later: Option<LaterSteps>) -> Option<Advice> {
-        if self.topic == Topic::Off || !now.grid.columns.iter().any(Column::is_running) {
+    pub(crate) fn prompt(&self, situation: &Situation<'_>, later: Option<LaterSteps>) -> Option<Advice> {
+        if self.topic == Topic::Off || !situation.grid.columns.iter().any(Column::is_running) {
             return None;
         }
-        if !now.has_staying_server() {
-            return Some(now.another_server("Every running server is leaving."));
+        if !situation.has_staying_server() {
+            return Some(situation.another_server("Every running server is leaving."));
         }
-        if self.topic < Topic::Repair && least_copied(now).is_none() {
-            return Some(if now.has_requests() { Advice::default() } else { sample::create(now) });
+        if self.topic < Topic::Repair && least_copied(situation).is_none() {
+            return Some(if situation.has_requests() { Advice::default() } else { sample::create(situation) });
         }
         match self.topic {
-            Topic::FirstLoss => lose_a_file(now),
-            Topic::Failover => now.continue_rescue().or_else(|| survive_a_kill(now)),
-            _ => Some(later.map_or_default(|later| (later.prompt)(self, now))),
+            Topic::FirstLoss => lose_a_file(situation),
+            Topic::Failover => situation.continue_rescue().or_else(|| survive_a_kill(situation)),
+            _ => Some(later.map_or_default(|later| (later.prompt)(self, situation))),
         }
     }
 }
 
 /// A failover ends when its badge has arrived.
-fn is_failing_over(now: &Situation<'_>) -> bool {
-    now.grid.failovers.iter().any(|failover| failover.successor().is_none() || failover.is_badge_moving(now.view.now))
+fn is_failing_over(situation: &Situation<'_>) -> bool {
+    situation
+        .grid
+        .failovers
+        .iter()
+        .any(|failover| failover.successor().is_none() || failover.is_badge_moving(situation.view.now))
 }
 
 /// The files that some server has.
-fn stored<'a>(now: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a FileRow> {
-    now.grid.rows.iter().map(AsRef::as_ref).filter(|row| row.exists() && row.contents().next().is_some())
+fn stored<'a>(situation: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a FileRow> {
+    situation.grid.rows.iter().map(AsRef::as_ref).filter(|row| row.exists() && row.contents().next().is_some())
 }
 
-fn least_copied<'a>(now: &Situation<'a>) -> Option<&'a FileRow> {
-    stored(now).rev().filter(|row| !row.is_outdated()).min_by_key(|row| row.placed.len())
+fn least_copied<'a>(situation: &Situation<'a>) -> Option<&'a FileRow> {
+    stored(situation).rev().filter(|row| !row.is_outdated()).min_by_key(|row| row.placed.len())
 }
 
 /// Whether a file's servers won't change by themselves, so that an offer about them will stay.
-fn is_settled(row: &FileRow, now: &Situation<'_>) -> bool {
+fn is_settled(row: &FileRow, situation: &Situation<'_>) -> bool {
     // The cluster waits a while for a killed server, before it gives that place to a free one.
     let awaits_replacement = row.places < row.placed.len() && row.free_servers().next().is_some();
-    let keeps_primary = row.primary.is_some_and(|primary| now.is_at_rest || row.placed.contains(&primary));
-    keeps_primary && !awaits_replacement && receivers(row, now.grid).is_empty()
+    let keeps_primary = row.primary.is_some_and(|primary| situation.is_at_rest || row.placed.contains(&primary));
+    keeps_primary && !awaits_replacement && receivers(row, situation.grid).is_empty()
 }
 
-fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
-    let row = least_copied(now)?;
-    if !now.is_at_rest && (row.placed.len() > 1 || row.contents().count() > 1) {
+fn lose_a_file(situation: &Situation<'_>) -> Option<Advice> {
+    let row = least_copied(situation)?;
+    if !situation.is_at_rest && (row.placed.len() > 1 || row.contents().count() > 1) {
         return Some(Advice::default());
     }
     let mut holders = row.cells.iter().map(|cell| cell.server).filter(|server| row.has_copy_on(*server));
@@ -266,12 +272,12 @@ fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
     Some(Advice::hint(text).pointing_at(Command::Kill { server }))
 }
 
-fn survive_a_kill(now: &Situation<'_>) -> Option<Advice> {
-    let row = least_copied(now)?;
-    let is_ready = is_settled(row, now) && !now.has_requests() && !is_failing_over(now);
+fn survive_a_kill(situation: &Situation<'_>) -> Option<Advice> {
+    let row = least_copied(situation)?;
+    let is_ready = is_settled(row, situation) && !situation.has_requests() && !is_failing_over(situation);
     let (Some(server), true) = (row.primary, is_ready) else { return Some(Advice::default()) };
     if !row.has_replica() {
-        return Some(now.second_copy(row));
+        return Some(situation.second_copy(row));
     }
     let text = format!("Does {} survive the loss of its primary?", short_name(&row.name));
     Some(Advice::offer(text, format!("Kill {server}"), Command::Kill { server }))

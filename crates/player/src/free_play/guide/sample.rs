@@ -9,8 +9,8 @@ use replicarium_table::origin::given;
 const LATER_TEXTS: [&str; 2] = ["Meet at 8\n", "Meet at 9\n"];
 
 /// The front page opens with the first. The others take its place once the visitor has changed or lost it.
-fn names(now: &Situation<'_>) -> impl Iterator<Item = String> + use<> {
-    let numbered = (2..=now.grid.rows.len()).map(|number| format!("sample-{number}.txt"));
+fn names(situation: &Situation<'_>) -> impl Iterator<Item = String> + use<> {
+    let numbered = (2..=situation.grid.rows.len()).map(|number| format!("sample-{number}.txt"));
     ["notes.txt", "sample.txt"].map(str::to_owned).into_iter().chain(numbered)
 }
 
@@ -34,22 +34,22 @@ pub(crate) fn is_sample_text(content: &Content) -> bool {
 }
 
 /// The sample, if the cluster has one.
-pub(super) fn row<'a>(now: &Situation<'a>) -> Option<&'a FileRow> {
+pub(super) fn row<'a>(situation: &Situation<'a>) -> Option<&'a FileRow> {
     let is_visitors = |row: &FileRow| {
-        given(now.session).any(|command| matches!(command, Command::Write { file, content, .. } if *file == row.name && !is_sample_text(content)))
+        given(situation.session).any(|command| matches!(command, Command::Write { file, content, .. } if *file == row.name && !is_sample_text(content)))
     };
-    let mut rows = names(now).filter_map(|name| now.grid.row(&name));
+    let mut rows = names(situation).filter_map(|name| situation.grid.row(&name));
     rows.find(|row| {
         row.exists() && !matches!(row.status, Status::WriteLost | Status::NotAcknowledged) && !is_visitors(row)
     })
 }
 
 /// Offers to write a new sample.
-pub(super) fn create(now: &Situation<'_>) -> Advice {
-    let name = names(now).find(|name| now.grid.row(name).is_none()).unwrap_or_default();
+pub(super) fn create(situation: &Situation<'_>) -> Advice {
+    let name = names(situation).find(|name| situation.grid.row(name).is_none()).unwrap_or_default();
     let command = write(&name, SAMPLE_TEXT, Placement::EveryServer.adjustable());
     let reason = "This step needs a sample file.";
-    match now.grid.limit(&command) {
+    match situation.grid.limit(&command) {
         Some(limit) => Advice::hint(limit).after(reason),
         None => Advice::offer(reason, format!("Write {name}"), command),
     }

@@ -60,12 +60,12 @@ impl TrialRun {
     }
 
     /// None once every trial has passed. The advice points at the cure, and leaves it to the visitor.
-    pub(crate) fn advice(&self, now: &Situation<'_>) -> Option<Advice> {
+    pub(crate) fn advice(&self, situation: &Situation<'_>) -> Option<Advice> {
         let Some(trial) = self.failure() else {
             return if self.is_playing() { Some(Advice::default()) } else { None };
         };
         let file = trial.lost.iter().min_by_key(|file| trial.restorable.contains(file))?;
-        let mut advice = now.second_copy(now.grid.row(file)?);
+        let mut advice = situation.second_copy(situation.grid.row(file)?);
         advice.offer = Some(Offer { label: "Try again".to_owned(), step: Step::TryPairs });
         if advice.meant == Some(ADD_SERVER) {
             advice.meant = None;

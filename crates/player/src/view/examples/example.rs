@@ -8,10 +8,10 @@ use replicarium_table::opening::with_settings;
 use replicarium_table::website;
 
 use crate::gallery::{GALLERY, WEBSITE};
-use crate::view::thumbnail::Moment;
+use crate::view::thumbnail::ShownMoment;
 
 /// The website has no story, so its picture shows the first visitors.
-const WEBSITE_MOMENT: Moment = Moment::At(Span::from_millis(300));
+const WEBSITE_MOMENT: ShownMoment = ShownMoment::At(Span::from_millis(300));
 
 static WEBSITE_SCENARIO: LazyLock<Option<Arc<Scenario>>> =
     LazyLock::new(|| with_settings(&Scenario::free_play(), &website::settings()).ok().map(Arc::new));
@@ -40,8 +40,8 @@ impl Example {
         Some(Self { slug, title: &scenario.title, teaches: &scenario.teaches, story: &scenario.story, scenario })
     }
 
-    pub(super) fn key_moment(self) -> Moment {
-        GALLERY.key_step(self.slug).map_or(WEBSITE_MOMENT, Moment::Step)
+    pub(super) fn key_moment(self) -> ShownMoment {
+        GALLERY.key_step(self.slug).map_or(WEBSITE_MOMENT, ShownMoment::Step)
     }
 
     pub(super) fn address(self) -> String {

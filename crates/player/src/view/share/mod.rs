@@ -28,7 +28,6 @@ pub fn draw(props: Props) -> Html {
 }
 
 /// The content of the Share dialog for two runs side by side.
-#[must_use]
 pub fn comparison(SharedComparison { files, fragment }: SharedComparison) -> Html {
     let draw = move |Choice { withheld, checkboxes }| {
         html! {

@@ -9,7 +9,7 @@ use gloo::timers::callback::Timeout;
 use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
-pub use self::picture::{Moment, Picture};
+pub use self::picture::{Picture, ShownMoment};
 
 /// The properties of a [`Thumbnail`].
 #[derive(Debug, PartialEq, Properties)]
@@ -17,7 +17,7 @@ pub struct Props {
     /// The scenario to run, with its own seed.
     pub scenario: Arc<Scenario>,
     /// The moment to show.
-    pub moment: Moment,
+    pub moment: ShownMoment,
 }
 
 /// It takes the width of its container. Each is drawn in a task of its own, so that a page of them opens at once.

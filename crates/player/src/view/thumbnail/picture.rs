@@ -22,7 +22,7 @@ const QUEUE_LIMIT: usize = 5;
 
 /// The moment of a scenario that a thumbnail shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
+pub enum ShownMoment {
     /// A step of its story, counted from 1.
     Step(usize),
     /// A time since the start of its run.
@@ -121,11 +121,11 @@ pub(super) enum Cargo {
 impl Picture {
     /// Runs a scenario to a moment. There is no picture of a step that its story doesn't have or reach.
     #[must_use]
-    pub fn of(scenario: &Arc<Scenario>, moment: Moment) -> Option<Self> {
+    pub fn of(scenario: &Arc<Scenario>, moment: ShownMoment) -> Option<Self> {
         let original = Session::new(scenario, scenario.seed);
         let (session, at) = match moment {
-            Moment::At(at) => (original, at),
-            Moment::Step(number) => {
+            ShownMoment::At(at) => (original, at),
+            ShownMoment::Step(number) => {
                 let index = number.checked_sub(1)?;
                 let at = original.check_steps().get(index)?.at?;
                 (original.run_of_step(original.steps().get(index)?).ok()?, at)

@@ -7,7 +7,7 @@ use replicarium_engine::sim::{GroupId, NodeId, ServerId};
 use replicarium_engine::world::{EventKind, MessageKind};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Moment {
+pub(crate) enum WritePhase {
     /// A server has an update, but not yet on disk.
     Update,
     Sync,
@@ -21,7 +21,7 @@ pub(crate) enum Moment {
     Membership,
 }
 
-impl Moment {
+impl WritePhase {
     /// The moment that an event marks for a group, and the server at which it happens.
     pub(crate) fn of(kind: &EventKind, group: GroupId) -> Option<(Self, Option<ServerId>)> {
         use EventKind as E;

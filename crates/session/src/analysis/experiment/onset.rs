@@ -57,7 +57,7 @@ pub(super) fn all(rehearsal: &Rehearsal, failure: &Failure, is_at_stake: impl Fn
         onsets.extend(at_stake.iter().filter(is_at_hit_site).chain(&at_stake).find_map(of_write).unwrap_or_default());
     }
     if failure.onsets == Onsets::EveryMoment {
-        let actions = |count| after_writes(vec![Action::Await(Awaited::Moment, EVENT_WAIT); count]);
+        let actions = |count| after_writes(vec![Action::Await(Awaited::WritePhase, EVENT_WAIT); count]);
         let counts = 1..=rehearsal.run().moments.len().min(MOMENTS_LIMIT);
         onsets.extend(counts.map(|count| Onset { actions: actions(count), is_lagging: false, is_at_ack: false }));
     }

@@ -8,7 +8,7 @@ use replicarium_engine::world::{Command, Event, EventKind, FileRequest, MAIN_GRO
 use replicarium_scenario::TimedCommand;
 
 use super::files::is_old_data_gone;
-use super::moment::Moment;
+use super::moment::WritePhase;
 use super::repair::repair_of_link;
 use super::settling::{STEPS_PER_SLICE, Settling};
 
@@ -53,7 +53,7 @@ pub(crate) enum Action {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Awaited {
     /// Any moment in the group of the last write.
-    Moment,
+    WritePhase,
     /// An election begins there, or a server becomes its leader.
     Failover,
     /// A server sends the ack of the write with this index. Without it, the trial is abandoned.
@@ -290,9 +290,9 @@ impl Trial {
         let mut is_failover = false;
         for event in self.world.fresh_events() {
             record(&mut self.writes, event);
-            let moment = group.and_then(|group| Moment::of(&event.kind, group));
+            let moment = group.and_then(|group| WritePhase::of(&event.kind, group));
             is_moment |= moment.is_some();
-            is_failover |= matches!(moment, Some((Moment::Election | Moment::NewLeader, _)));
+            is_failover |= matches!(moment, Some((WritePhase::Election | WritePhase::NewLeader, _)));
         }
         self.world.drop_events();
         if is_moment && self.moments.last() != Some(&self.world.now()) {
@@ -300,7 +300,7 @@ impl Trial {
         }
         match awaited {
             None => false,
-            Some(Awaited::Moment) => is_moment,
+            Some(Awaited::WritePhase) => is_moment,
             Some(Awaited::Failover) => is_failover,
             Some(Awaited::Ack(index)) => self.writes.get(index).is_some_and(|write| write.answered.is_some()),
             Some(Awaited::Responses(count)) => self.writes.iter().rev().take(count).all(|write| write.has_ended),

@@ -102,7 +102,7 @@ fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
 
 #[cfg(test)]
 mod tests {
-    use replicarium_engine::replication::primary_replica::Remedy;
+    use replicarium_engine::replication::primary_replica::SettingRemedy;
     use replicarium_engine::replication::{ControlRemedy, PolicyRemedy};
 
     use replicarium_scenario::TimedCommand;
@@ -147,13 +147,13 @@ write = { file = "b", text = "x", copies = 1 }
             control(ControlRemedy::AutomaticFailover),
             control(ControlRemedy::Scrub),
             control(ControlRemedy::ReadLease),
-            own(Remedy::Fencing),
-            own(Remedy::WaitForAcks),
-            own(Remedy::AcksOf { replicas: 2 }),
-            own(Remedy::AcksOfAll),
-            own(Remedy::AckOnDisk),
-            own(Remedy::AckApplied),
-            own(Remedy::MinInSync { servers: 2 }),
+            own(SettingRemedy::Fencing),
+            own(SettingRemedy::WaitForAcks),
+            own(SettingRemedy::AcksOf { replicas: 2 }),
+            own(SettingRemedy::AcksOfAll),
+            own(SettingRemedy::AckOnDisk),
+            own(SettingRemedy::AckApplied),
+            own(SettingRemedy::MinInSync { servers: 2 }),
             RemedyChange::ReadFromPrimary,
             RemedyChange::Copies { copies: 2 },
             RemedyChange::Copies { copies: 3 },
@@ -200,7 +200,7 @@ write = { file = "b", text = "x", copies = 1 }
     fn a_scenario_that_differs_from_its_text_gets_no_overrides() {
         let mut before = scenario(TEXT);
         before.settings.policy.primary_replica.window = 7;
-        let fencing = RemedyChange::Rule(PolicyRemedy::PrimaryReplica(Remedy::Fencing));
+        let fencing = RemedyChange::Rule(PolicyRemedy::PrimaryReplica(SettingRemedy::Fencing));
         let tried = tried(&before, fencing, "a");
         assert_eq!(settings_for(&[fencing], &before, &tried), []);
     }

@@ -6,7 +6,7 @@ use replicarium_engine::world::Command;
 
 use super::fault::InjectedFault;
 use super::role::Role;
-use crate::analysis::experiment::moment::Moment;
+use crate::analysis::experiment::moment::WritePhase;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Decision {
@@ -41,7 +41,7 @@ pub(super) enum TargetFile {
 pub(super) enum ScheduledWait {
     /// For the next moment of any kind.
     AnyMoment,
-    For(Moment),
+    For(WritePhase),
     /// Until a server has next handled something that is not routine. If the last such wait timed out, it ends at once.
     Step,
     /// Until the last request has ended.

@@ -15,7 +15,7 @@ use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
 use super::trial::ScheduleRun;
 use super::{load, small, walk};
-use crate::analysis::experiment::moment::Moment;
+use crate::analysis::experiment::moment::WritePhase;
 
 /// The most moments of the two writes at which a fault is placed.
 const MOMENTS_LIMIT: u64 = 40;
@@ -28,8 +28,12 @@ const RACES_SHARE: u64 = 6;
 /// A prime.
 const STRIDE: u128 = 1_000_000_007;
 /// What the second fault of a pair waits for.
-const TRIGGERS: [&[ScheduledWait]; 4] =
-    [&[], &[ScheduledWait::AnyMoment], &[ScheduledWait::For(Moment::Commit)], &[ScheduledWait::For(Moment::NewLeader)]];
+const TRIGGERS: [&[ScheduledWait]; 4] = [
+    &[],
+    &[ScheduledWait::AnyMoment],
+    &[ScheduledWait::For(WritePhase::Commit)],
+    &[ScheduledWait::For(WritePhase::NewLeader)],
+];
 
 /// The schedules with one fault for one target.
 struct Singles {
@@ -200,10 +204,10 @@ fn two_writes() -> [Decision; 2] {
 
 /// Requests that expose what the faults did, to the old leader and the new one, before and after the repair.
 fn aftermath() -> [Decision; 14] {
-    let response = || Decision::Wait(ScheduledWait::For(Moment::Response));
+    let response = || Decision::Wait(ScheduledWait::For(WritePhase::Response));
     let former = Some(Role::FormerLeader);
     [
-        Decision::Wait(ScheduledWait::For(Moment::NewLeader)),
+        Decision::Wait(ScheduledWait::For(WritePhase::NewLeader)),
         Decision::Wait(ScheduledWait::Units(2)),
         Decision::Write(0, former),
         Decision::Write(1, None),

@@ -11,7 +11,7 @@ use replicarium_scenario::{STEP_TEXT_LIMIT_CHARACTERS, STEPS_LIMIT, exact_span, 
 
 use super::origin::Target;
 use crate::analysis::Step;
-use crate::analysis::experiment::moment::Moment;
+use crate::analysis::experiment::moment::WritePhase;
 use crate::session::Session;
 use crate::session::events::traits::Sort;
 use crate::session::events::{Place, Traits};
@@ -53,7 +53,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
     let mut untold_retries = count_retries(session, known);
     let events = session.events().skip(session.events().before_time(session.start()).len());
     for event in events.iter().skip_while(|event| event.id < first.map_or(own, |first| first.min(own))) {
-        if let Some((Moment::NewLeader, server)) = Moment::of(&event.kind, target.group) {
+        if let Some((WritePhase::NewLeader, server)) = WritePhase::of(&event.kind, target.group) {
             leader = server;
         }
         // A violation has no explanation that would pick the entries.
@@ -117,8 +117,8 @@ fn call_of(kind: &EventKind) -> Option<OperationId> {
 }
 
 fn is_narrated(event: &Event, target: &Target) -> bool {
-    match (&event.kind, Moment::of(&event.kind, target.group)) {
-        (_, Some((Moment::Response | Moment::NewLeader, _)))
+    match (&event.kind, WritePhase::of(&event.kind, target.group)) {
+        (_, Some((WritePhase::Response | WritePhase::NewLeader, _)))
         | (EventKind::OperationStarted { .. } | EventKind::Truncated { .. } | EventKind::ServerRemoved { .. }, _) => {
             true
         }

@@ -9,13 +9,13 @@ use super::random::Random;
 use super::role::Role;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
-use crate::analysis::experiment::moment::Moment;
+use crate::analysis::experiment::moment::WritePhase;
 
 const ROUNDS_MINIMUM: usize = 3;
 
-const COMMIT: ScheduledWait = ScheduledWait::For(Moment::Commit);
-const NEW_LEADER: ScheduledWait = ScheduledWait::For(Moment::NewLeader);
-const RESPONSE: ScheduledWait = ScheduledWait::For(Moment::Response);
+const COMMIT: ScheduledWait = ScheduledWait::For(WritePhase::Commit);
+const NEW_LEADER: ScheduledWait = ScheduledWait::For(WritePhase::NewLeader);
+const RESPONSE: ScheduledWait = ScheduledWait::For(WritePhase::Response);
 const ANY: ScheduledWait = ScheduledWait::AnyMoment;
 
 /// What a fault or a request waits for in any group.
@@ -23,9 +23,9 @@ const OF_REQUESTS: [&[ScheduledWait]; 10] = [
     &[],
     &[ANY],
     &[ANY, ANY, ANY],
-    &[ScheduledWait::For(Moment::Update)],
-    &[ScheduledWait::For(Moment::Sync)],
-    &[ScheduledWait::For(Moment::Ack)],
+    &[ScheduledWait::For(WritePhase::Update)],
+    &[ScheduledWait::For(WritePhase::Sync)],
+    &[ScheduledWait::For(WritePhase::Ack)],
     &[COMMIT],
     &[RESPONSE],
     &[ScheduledWait::Units(1)],
@@ -38,9 +38,9 @@ const OF_FAILOVERS: [&[ScheduledWait]; 8] = [
     &[NEW_LEADER, COMMIT],
     &[NEW_LEADER, COMMIT],
     &[NEW_LEADER, ANY],
-    &[ScheduledWait::For(Moment::Election)],
-    &[ScheduledWait::For(Moment::Vote)],
-    &[ScheduledWait::For(Moment::Suspicion)],
+    &[ScheduledWait::For(WritePhase::Election)],
+    &[ScheduledWait::For(WritePhase::Vote)],
+    &[ScheduledWait::For(WritePhase::Suspicion)],
 ];
 
 /// One of the things that a walk does in its rounds.

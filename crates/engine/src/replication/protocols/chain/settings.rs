@@ -77,7 +77,7 @@ impl Settings {
 
 impl crate::replication::Settings for Settings {
     type Change = SettingChange;
-    type Remedy = Remedy;
+    type Remedy = SettingRemedy;
 
     const OFFERED: &'static [Offered] = OFFERED;
 
@@ -93,8 +93,8 @@ impl crate::replication::Settings for Settings {
         Self { apportioned_reads: self.apportioned_reads && other.apportioned_reads, ..self }
     }
 
-    fn remedies(self, _: usize) -> Vec<Remedy> {
-        if self.apportioned_reads { Vec::new() } else { vec![Remedy::ApportionedReads] }
+    fn remedies(self, _: usize) -> Vec<SettingRemedy> {
+        if self.apportioned_reads { Vec::new() } else { vec![SettingRemedy::ApportionedReads] }
     }
 }
 
@@ -150,12 +150,12 @@ impl Rule<Settings> for SettingChange {
 
 /// A setting that may prevent a stale read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remedy {
+pub enum SettingRemedy {
     /// Every server asks the tail for the version while an update is in flight.
     ApportionedReads,
 }
 
-impl crate::replication::SaferSetting<Settings> for Remedy {
+impl crate::replication::SaferSetting<Settings> for SettingRemedy {
     fn apply(self, settings: &mut Settings) {
         let Self::ApportionedReads = self;
         settings.apportioned_reads = true;

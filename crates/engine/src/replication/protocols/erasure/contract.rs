@@ -1,7 +1,7 @@
 //! What erasure coding guarantees under its settings, and which settings can't work.
 
 use super::offered::OFFERED;
-use super::remedy::Remedy;
+use super::remedy::SettingRemedy;
 use super::settings::{SettingChange, Settings};
 use crate::replication::offered::Offered;
 use crate::replication::settings::time;
@@ -48,7 +48,7 @@ impl Settings {
 
 impl crate::replication::Settings for Settings {
     type Change = SettingChange;
-    type Remedy = Remedy;
+    type Remedy = SettingRemedy;
 
     const OFFERED: &'static [Offered] = OFFERED;
     const KEY_SETTINGS: &'static [&'static str] = &["data_shards", "parity_shards"];
@@ -82,7 +82,7 @@ impl crate::replication::Settings for Settings {
         Self { extra_shards: self.extra_shards.min(other.extra_shards), ..self }
     }
 
-    fn remedies(self, server_count: usize) -> Vec<Remedy> {
+    fn remedies(self, server_count: usize) -> Vec<SettingRemedy> {
         self.safer(server_count)
     }
 }

@@ -31,7 +31,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 pub use disk::{Record, ShardStore};
 pub use fact::Fact;
 pub use message::{Ask, Message, Reply};
-pub use remedy::Remedy;
+pub use remedy::SettingRemedy;
 pub use settings::{SettingChange, Settings};
 pub use shards::{Ballot, Receipt, Shards, Stripe};
 

@@ -5,7 +5,7 @@ use crate::replication::{Price, SaferSetting};
 
 /// A setting that may save a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remedy {
+pub enum SettingRemedy {
     /// Servers rebuild the shards that they lack.
     Rebuild,
     /// A write needs this many shards beyond k.
@@ -20,17 +20,17 @@ pub enum Remedy {
 }
 
 impl Settings {
-    pub(super) fn safer(self, servers: usize) -> Vec<Remedy> {
-        let mut remedies = Vec::from_iter(self.rebuild_every.is_none().then_some(Remedy::Rebuild));
-        remedies.extend((self.extra_shards + 1..=self.parity_shards).take(2).map(Remedy::ExtraShards));
+    pub(super) fn safer(self, servers: usize) -> Vec<SettingRemedy> {
+        let mut remedies = Vec::from_iter(self.rebuild_every.is_none().then_some(SettingRemedy::Rebuild));
+        remedies.extend((self.extra_shards + 1..=self.parity_shards).take(2).map(SettingRemedy::ExtraShards));
         // Without a server for another shard, parity takes the place of data.
-        let code = |parity: usize| Remedy::Code { data: self.data_shards.min(servers - parity), parity };
+        let code = |parity: usize| SettingRemedy::Code { data: self.data_shards.min(servers - parity), parity };
         remedies.extend((self.parity_shards + 1..servers.min(SHARDS_LIMIT + 1)).take(2).map(code));
         remedies
     }
 }
 
-impl SaferSetting<Settings> for Remedy {
+impl SaferSetting<Settings> for SettingRemedy {
     fn apply(self, settings: &mut Settings) {
         match self {
             Self::Rebuild => settings.rebuild_every = Settings::default().rebuild_every,

@@ -1,7 +1,7 @@
 //! What multi-primary replication guarantees under its settings.
 
 use super::offered::OFFERED;
-use super::remedy::Remedy;
+use super::remedy::SettingRemedy;
 use super::settings::{Resolution, ResolutionWord, SettingChange, Settings, TopologyWord};
 use crate::replication::offered::Offered;
 use crate::replication::{AckTerms, ControlPolicy, Keeps, Promises, ReadsAnywhere, ReadsForward};
@@ -39,7 +39,7 @@ impl Settings {
 
 impl crate::replication::Settings for Settings {
     type Change = SettingChange;
-    type Remedy = Remedy;
+    type Remedy = SettingRemedy;
 
     const OFFERED: &'static [Offered] = OFFERED;
 
@@ -51,7 +51,7 @@ impl crate::replication::Settings for Settings {
         self
     }
 
-    fn remedies(self, _: usize) -> Vec<Remedy> {
+    fn remedies(self, _: usize) -> Vec<SettingRemedy> {
         self.safer()
     }
 }

@@ -27,7 +27,7 @@ use std::sync::Arc;
 
 pub use fact::Fact;
 pub use message::Message;
-pub use remedy::Remedy;
+pub use remedy::SettingRemedy;
 pub use replica::{Record, Replica};
 pub use settings::{Resolution, SettingChange, Settings};
 

@@ -6,7 +6,7 @@ use crate::replication::{Price, SaferSetting, SiteTopology};
 /// A setting that may save a write, or keep the sites the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each variant is named after its setting")]
-pub enum Remedy {
+pub enum SettingRemedy {
     CausalDelivery,
     DuplicateDetection,
     Siblings,
@@ -14,18 +14,18 @@ pub enum Remedy {
 }
 
 impl Settings {
-    pub(super) fn safer(self) -> Vec<Remedy> {
+    pub(super) fn safer(self) -> Vec<SettingRemedy> {
         let all = [
-            (!self.causal_delivery, Remedy::CausalDelivery),
-            (!self.duplicate_detection, Remedy::DuplicateDetection),
-            (self.resolution == Resolution::LastWriterWins, Remedy::Siblings),
-            (self.topology != SiteTopology::AllToAll, Remedy::AllToAll),
+            (!self.causal_delivery, SettingRemedy::CausalDelivery),
+            (!self.duplicate_detection, SettingRemedy::DuplicateDetection),
+            (self.resolution == Resolution::LastWriterWins, SettingRemedy::Siblings),
+            (self.topology != SiteTopology::AllToAll, SettingRemedy::AllToAll),
         ];
         all.into_iter().filter_map(|(is_open, remedy)| is_open.then_some(remedy)).collect()
     }
 }
 
-impl Remedy {
+impl SettingRemedy {
     /// Its setting, its cost and its description.
     const fn words(self) -> [&'static str; 3] {
         match self {
@@ -43,7 +43,7 @@ impl Remedy {
     }
 }
 
-impl SaferSetting<Settings> for Remedy {
+impl SaferSetting<Settings> for SettingRemedy {
     fn apply(self, settings: &mut Settings) {
         match self {
             Self::CausalDelivery => settings.causal_delivery = true,

@@ -56,7 +56,7 @@ use std::sync::Arc;
 
 pub use fact::Fact;
 pub use message::Message;
-pub use remedy::Remedy;
+pub use remedy::SettingRemedy;
 pub use rule::SettingChange;
 pub use settings::{Settings, WhenShort};
 

@@ -11,7 +11,7 @@ const MINIMUMS: usize = 2;
 
 /// A setting that may save a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remedy {
+pub enum SettingRemedy {
     /// Servers reject messages from a deposed primary.
     Fencing,
     /// A primary that gets too few acks keeps waiting for them.
@@ -34,7 +34,7 @@ pub enum Remedy {
     },
 }
 
-impl Remedy {
+impl SettingRemedy {
     /// The safer settings for a cluster of `server_count` servers, cheapest first.
     pub(super) fn of(settings: &Settings, server_count: usize) -> Vec<Self> {
         let replicas = server_count.saturating_sub(1);
@@ -62,7 +62,7 @@ impl Remedy {
     }
 }
 
-impl settings::SaferSetting<Settings> for Remedy {
+impl settings::SaferSetting<Settings> for SettingRemedy {
     fn apply(self, settings: &mut Settings) {
         match self {
             Self::Fencing => settings.fencing = true,

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::remedy::Remedy;
+use super::remedy::SettingRemedy;
 use super::settings::{Settings, WhenShort};
 use crate::replication::offered::Offered;
 use crate::replication::settings::{Rule, is_number, is_time, time};
@@ -113,7 +113,7 @@ impl Rule<Settings> for SettingChange {
 
 impl crate::replication::Settings for Settings {
     type Change = SettingChange;
-    type Remedy = Remedy;
+    type Remedy = SettingRemedy;
 
     const OFFERED: &'static [Offered] = super::offered::OFFERED;
 
@@ -145,8 +145,8 @@ impl crate::replication::Settings for Settings {
         }
     }
 
-    fn remedies(self, server_count: usize) -> Vec<Remedy> {
-        Remedy::of(&self, server_count)
+    fn remedies(self, server_count: usize) -> Vec<SettingRemedy> {
+        SettingRemedy::of(&self, server_count)
     }
 }
 

@@ -1,7 +1,7 @@
 //! What leaderless quorums guarantee under their settings, and which settings can't work.
 
 use super::offered::OFFERED;
-use super::remedy::Remedy;
+use super::remedy::SettingRemedy;
 use super::settings::{Conflicts, ConflictsWord, SettingChange, Settings};
 use crate::replication::offered::Offered;
 use crate::replication::settings::time;
@@ -81,7 +81,7 @@ impl Settings {
 
 impl crate::replication::Settings for Settings {
     type Change = SettingChange;
-    type Remedy = Remedy;
+    type Remedy = SettingRemedy;
 
     const OFFERED: &'static [Offered] = OFFERED;
     const KEY_SETTINGS: &'static [&'static str] = &["replication_factor", "write_quorum", "read_quorum"];
@@ -120,7 +120,7 @@ impl crate::replication::Settings for Settings {
         }
     }
 
-    fn remedies(self, server_count: usize) -> Vec<Remedy> {
+    fn remedies(self, server_count: usize) -> Vec<SettingRemedy> {
         self.safer(server_count)
     }
 }

@@ -27,7 +27,7 @@ use std::collections::BTreeMap;
 pub use disk::{Entries, Record};
 pub use fact::Fact;
 pub use message::Message;
-pub use remedy::Remedy;
+pub use remedy::SettingRemedy;
 pub use settings::{Conflicts, SettingChange, Settings};
 pub use siblings::Siblings;
 

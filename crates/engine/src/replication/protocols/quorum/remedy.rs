@@ -6,7 +6,7 @@ use crate::replication::{Price, SaferSetting};
 /// A setting that may save a write or a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each variant is named after its setting")]
-pub enum Remedy {
+pub enum SettingRemedy {
     VersionVectors,
     KeepTombstones,
     AntiEntropy,
@@ -17,26 +17,26 @@ pub enum Remedy {
 }
 
 impl Settings {
-    pub(super) fn safer(self, servers: usize) -> Vec<Remedy> {
+    pub(super) fn safer(self, servers: usize) -> Vec<SettingRemedy> {
         let replicas = self.replication_factor;
         let switches = [
-            (self.conflicts == Conflicts::LastWriterWins, Remedy::VersionVectors),
-            (self.tombstone_lifetime.is_some(), Remedy::KeepTombstones),
-            (self.anti_entropy_every.is_none(), Remedy::AntiEntropy),
-            (self.sloppy, Remedy::StrictQuorum),
+            (self.conflicts == Conflicts::LastWriterWins, SettingRemedy::VersionVectors),
+            (self.tombstone_lifetime.is_some(), SettingRemedy::KeepTombstones),
+            (self.anti_entropy_every.is_none(), SettingRemedy::AntiEntropy),
+            (self.sloppy, SettingRemedy::StrictQuorum),
         ];
-        let mut remedies: Vec<Remedy> =
+        let mut remedies: Vec<SettingRemedy> =
             switches.into_iter().filter_map(|(is_open, remedy)| is_open.then_some(remedy)).collect();
         // A read quorum that is too small to overlap every write quorum could help only by luck.
         let overlapping = (replicas + 1).saturating_sub(self.write_quorum).max(self.read_quorum + 1);
-        remedies.extend((overlapping..=replicas).take(2).map(Remedy::ReadQuorum));
-        remedies.extend((self.write_quorum + 1..=replicas).take(2).map(Remedy::WriteQuorum));
-        remedies.extend((replicas + 1..=servers.min(255)).take(2).map(Remedy::ReplicationFactor));
+        remedies.extend((overlapping..=replicas).take(2).map(SettingRemedy::ReadQuorum));
+        remedies.extend((self.write_quorum + 1..=replicas).take(2).map(SettingRemedy::WriteQuorum));
+        remedies.extend((replicas + 1..=servers.min(255)).take(2).map(SettingRemedy::ReplicationFactor));
         remedies
     }
 }
 
-impl SaferSetting<Settings> for Remedy {
+impl SaferSetting<Settings> for SettingRemedy {
     fn apply(self, settings: &mut Settings) {
         match self {
             Self::VersionVectors => settings.conflicts = Conflicts::VersionVectors,

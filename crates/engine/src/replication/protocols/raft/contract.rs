@@ -1,7 +1,7 @@
 //! What Raft guarantees under its settings, and which settings would guarantee more.
 
 use super::offered::OFFERED;
-use super::remedy::{Remedy, SAFETY_RULES};
+use super::remedy::{SAFETY_RULES, SettingRemedy};
 use super::settings::{ReadMode, ReadModeWord, SettingChange, Settings};
 use crate::replication::offered::Offered;
 use crate::replication::settings::time;
@@ -42,7 +42,7 @@ impl Settings {
 
 impl crate::replication::Settings for Settings {
     type Change = SettingChange;
-    type Remedy = Remedy;
+    type Remedy = SettingRemedy;
 
     const OFFERED: &'static [Offered] = OFFERED;
 
@@ -59,7 +59,7 @@ impl crate::replication::Settings for Settings {
         self
     }
 
-    fn remedies(self, _: usize) -> Vec<Remedy> {
-        SAFETY_RULES.into_iter().chain([Remedy::ReadIndex]).filter(|remedy| !remedy.holds(&self)).collect()
+    fn remedies(self, _: usize) -> Vec<SettingRemedy> {
+        SAFETY_RULES.into_iter().chain([SettingRemedy::ReadIndex]).filter(|remedy| !remedy.holds(&self)).collect()
     }
 }

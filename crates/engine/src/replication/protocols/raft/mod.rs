@@ -33,7 +33,7 @@ pub use disk::{Disk, Record};
 pub use fact::{Fact, VoteRefusal};
 pub use log::{Entry, Log, Operation, Snapshot};
 pub use message::{AppendResult, Campaign, Message, Round, Rpc};
-pub use remedy::Remedy;
+pub use remedy::SettingRemedy;
 pub use settings::{ReadMode, SettingChange, Settings};
 
 use self::leadership::Leadership;

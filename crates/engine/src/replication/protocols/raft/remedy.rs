@@ -6,7 +6,7 @@ use crate::replication::{Price, SaferSetting};
 /// A rule to turn back on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each variant is named after its setting")]
-pub enum Remedy {
+pub enum SettingRemedy {
     ElectionRestriction,
     CompareLastTerm,
     CommitOwnTermOnly,
@@ -21,20 +21,20 @@ pub enum Remedy {
 }
 
 /// The rules of the paper that can be switched off.
-pub(super) const SAFETY_RULES: [Remedy; 10] = [
-    Remedy::ElectionRestriction,
-    Remedy::CompareLastTerm,
-    Remedy::CommitOwnTermOnly,
-    Remedy::CheckHeartbeats,
-    Remedy::TruncateConflictsOnly,
-    Remedy::IgnoreStaleReplies,
-    Remedy::PersistVotes,
-    Remedy::NewDiskNewMember,
-    Remedy::DeduplicateRequests,
-    Remedy::ResetTimerOnGrantOnly,
+pub(super) const SAFETY_RULES: [SettingRemedy; 10] = [
+    SettingRemedy::ElectionRestriction,
+    SettingRemedy::CompareLastTerm,
+    SettingRemedy::CommitOwnTermOnly,
+    SettingRemedy::CheckHeartbeats,
+    SettingRemedy::TruncateConflictsOnly,
+    SettingRemedy::IgnoreStaleReplies,
+    SettingRemedy::PersistVotes,
+    SettingRemedy::NewDiskNewMember,
+    SettingRemedy::DeduplicateRequests,
+    SettingRemedy::ResetTimerOnGrantOnly,
 ];
 
-impl Remedy {
+impl SettingRemedy {
     /// Whether the settings already include it.
     pub(super) fn holds(self, settings: &Settings) -> bool {
         let mut safer = *settings;
@@ -64,7 +64,7 @@ impl Remedy {
     }
 }
 
-impl SaferSetting<Settings> for Remedy {
+impl SaferSetting<Settings> for SettingRemedy {
     fn apply(self, settings: &mut Settings) {
         match self {
             Self::ElectionRestriction => settings.election_restriction = true,

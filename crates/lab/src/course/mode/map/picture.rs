@@ -6,7 +6,7 @@ use std::rc::Rc;
 use replicarium_course::{Exercise, LessonPlan, Pause};
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::Command;
-use replicarium_player::view::thumbnail::{Moment, Picture, Thumbnail};
+use replicarium_player::view::thumbnail::{Picture, ShownMoment, Thumbnail};
 use yew::prelude::*;
 
 use crate::course::source::Source;
@@ -38,7 +38,7 @@ pub(super) async fn load(source: &Source, lessons: &[String], report: impl Fn(Pi
         let Ok(text) = source.text(id).await else { continue };
         let Ok(lesson) = Exercise::parse(&format!("{id}.toml"), &text) else { continue };
         let Ok(plan) = lesson.lesson_plan() else { continue };
-        let moment = Moment::At(distinct_moment(&lesson, &plan, &mut previous));
+        let moment = ShownMoment::At(distinct_moment(&lesson, &plan, &mut previous));
         // Lessons hide the routes when they ask about them.
         let class = plan.details.hides_routes.then_some("without-wires");
         pictures.insert(id.clone(), html! { <div {class}><Thumbnail scenario={lesson.scenario} {moment} /></div> });
@@ -48,7 +48,7 @@ pub(super) async fn load(source: &Source, lessons: &[String], report: impl Fn(Pi
 
 /// Goes back to the lesson's start if its picture would repeat the `previous` one, which it then replaces.
 fn distinct_moment(lesson: &Exercise, plan: &LessonPlan, previous: &mut Option<Picture>) -> Span {
-    let picture = |at| Picture::of(&lesson.scenario, Moment::At(at));
+    let picture = |at| Picture::of(&lesson.scenario, ShownMoment::At(at));
     let preferred = opening_moment(plan);
     let first_choice = picture(preferred);
     if first_choice == *previous {
@@ -93,7 +93,7 @@ mod tests {
             let neighbour = previous.clone();
             let at = distinct_moment(&lesson, &plan, &mut previous);
             assert!(at < plan.pauses[1].at, "{}", lesson.id);
-            let picture = Picture::of(&lesson.scenario, Moment::At(at));
+            let picture = Picture::of(&lesson.scenario, ShownMoment::At(at));
             assert!(picture.is_some(), "{}", lesson.id);
             if picture == neighbour {
                 repeated.push(lesson.id);

@@ -48,7 +48,7 @@ const PUZZLE: Design = Design { has_one_copy: true, ..TWO_ACTIVE };
 const SLACK: Span = Span::from_millis(100);
 
 /// What the guide shows at one moment.
-pub(crate) struct Moment {
+pub(crate) struct GuideFrame {
     /// None if the usual caption applies.
     fact: Option<ServiceFact>,
     pub(crate) advice: Advice,
@@ -58,7 +58,7 @@ pub(crate) struct Moment {
     pub(crate) controls: ControlScope,
 }
 
-impl Moment {
+impl GuideFrame {
     pub(crate) fn new(fact: ServiceFact, advice: Advice, evidence: Evidence) -> Self {
         Self { fact: Some(fact), advice, evidence, pause: None, shows_marks: false, controls: ControlScope::Nothing }
     }
@@ -115,21 +115,22 @@ fn experiments(step: WebsiteStep) -> Option<[Experiment; 2]> {
     })
 }
 
-pub(super) fn moment(step: WebsiteStep, now: &Situation<'_>, memory: &mut Memory) -> Moment {
-    if let Some(advice) = save_own_file(now) {
-        return Moment::off_script(advice);
+pub(super) fn moment(step: WebsiteStep, situation: &Situation<'_>, memory: &mut Memory) -> GuideFrame {
+    if let Some(advice) = save_own_file(situation) {
+        return GuideFrame::off_script(advice);
     }
     let Some([problem, cure]) = experiments(step) else {
-        return puzzle::moment(step == WebsiteStep::Finished, now, memory);
+        return puzzle::moment(step == WebsiteStep::Finished, situation, memory);
     };
-    let Some((service, verdict)) = now.grid.shown_service().and_then(|service| Some((service, now.verdict(service)?)))
+    let Some((service, verdict)) =
+        situation.grid.shown_service().and_then(|service| Some((service, situation.verdict(service)?)))
     else {
-        return set_up(problem.design, now);
+        return set_up(problem.design, situation);
     };
     let [of_problem, of_cure] =
-        memory.outcomes.get_or_insert_with(|| [problem, cure].map(|experiment| experiment.outcome(now.session)));
-    let website = Website { step, now, service, verdict };
-    let is_current = |outcome: &&Outcome| outcome.is_latest && now.session.now() <= outcome.end + SLACK;
+        memory.outcomes.get_or_insert_with(|| [problem, cure].map(|experiment| experiment.outcome(situation.session)));
+    let website = Website { step, situation, service, verdict };
+    let is_current = |outcome: &&Outcome| outcome.is_latest && situation.session.now() <= outcome.end + SLACK;
     let before = of_problem.as_ref().map(|outcome| outcome.sample.clone());
     let mut samples = Vec::from_iter(before);
     let shown = if let Some(outcome) = of_cure.as_ref().filter(is_current) {
@@ -149,30 +150,35 @@ pub(super) fn moment(step: WebsiteStep, now: &Situation<'_>, memory: &mut Memory
     } else {
         None
     };
-    shown.unwrap_or_else(|| set_up(problem.design, now))
+    shown.unwrap_or_else(|| set_up(problem.design, situation))
 }
 
 /// A kill of the guide may have taken the only copy of another file. After its undo, that file gets a second copy.
-fn save_own_file(now: &Situation<'_>) -> Option<Advice> {
-    let is_sample = sample::row(now).is_some_and(|row| now.rescue.is_some_and(|rescue| rescue.file == row.name));
+fn save_own_file(situation: &Situation<'_>) -> Option<Advice> {
+    let is_sample =
+        sample::row(situation).is_some_and(|row| situation.rescue.is_some_and(|rescue| rescue.file == row.name));
     if is_sample {
         return None;
     }
-    now.continue_rescue().filter(|advice| !matches!(advice.meant, Some(Command::Kill { .. })))
+    situation.continue_rescue().filter(|advice| !matches!(advice.meant, Some(Command::Kill { .. })))
 }
 
-fn set_up(design: Design, now: &Situation<'_>) -> Moment {
-    if sample::row(now).is_none() && sample::create(now).offer.is_none() {
-        return Moment::off_script(sample::create(now));
+fn set_up(design: Design, situation: &Situation<'_>) -> GuideFrame {
+    if sample::row(situation).is_none() && sample::create(situation).offer.is_none() {
+        return GuideFrame::off_script(sample::create(situation));
     }
     let scene = Step::Scene(Scene { design, trigger: None, begins_step: false });
-    Moment::off_script(Advice::with_step("This step needs another design. Your files stay.", "Set up this step", scene))
+    GuideFrame::off_script(Advice::with_step(
+        "This step needs another design. Your files stay.",
+        "Set up this step",
+        scene,
+    ))
 }
 
 /// The website at one moment of a step.
 struct Website<'a> {
     step: WebsiteStep,
-    now: &'a Situation<'a>,
+    situation: &'a Situation<'a>,
     service: &'a Service,
     verdict: &'a Verdict,
 }
@@ -193,17 +199,17 @@ fn retry(text: &str, label: &str, design: Design, trigger: Option<Trigger>) -> A
 
 impl Website<'_> {
     fn fact(&self) -> ServiceFact {
-        ServiceFact::of(self.service, self.verdict, self.now.session)
+        ServiceFact::of(self.service, self.verdict, self.situation.session)
     }
 
     /// Whether the cluster has a design, or is about to.
     fn has(&self, design: Design) -> bool {
-        fits(design, self.now) || (correction(design, self.now).is_none() && !self.now.is_at_rest)
+        fits(design, self.situation) || (correction(design, self.situation).is_none() && !self.situation.is_at_rest)
     }
 
     /// Asks for the action that starts an experiment.
-    fn before(&self, experiment: Experiment, evidence: Evidence) -> Moment {
-        let advice = if fits(experiment.design, self.now) { self.request(experiment) } else { None };
+    fn before(&self, experiment: Experiment, evidence: Evidence) -> GuideFrame {
+        let advice = if fits(experiment.design, self.situation) { self.request(experiment) } else { None };
         let shows_marks = self.step <= WebsiteStep::Failover;
         let fact = match self.fact() {
             ServiceFact::Runs { .. } if self.step == WebsiteStep::Consistency => {
@@ -211,20 +217,20 @@ impl Website<'_> {
             }
             fact => fact,
         };
-        Moment { shows_marks, ..Moment::new(fact, advice.unwrap_or_default(), evidence) }
+        GuideFrame { shows_marks, ..GuideFrame::new(fact, advice.unwrap_or_default(), evidence) }
     }
 
     fn request(&self, Experiment { design, trigger }: Experiment) -> Option<Advice> {
-        let command = command_of(trigger, self.now)?;
-        let row = sample::row(self.now)?;
-        let server = victim(self.now)?;
+        let command = command_of(trigger, self.situation)?;
+        let row = sample::row(self.situation)?;
+        let server = victim(self.situation)?;
         let kill = |text: &str| Advice::offer(text, format!("Kill {server}"), command.clone());
         Some(match (self.step, trigger) {
             (WebsiteStep::OneInstance, _) => {
                 kill(&format!("The file has {} copies, but the website has one instance.", row.contents().count()))
             }
             (WebsiteStep::Failover, _) if design == ONE_INSTANCE => {
-                self.now.add_instance(self.service, 2, "A standby is a second instance that waits.")?
+                self.situation.add_instance(self.service, 2, "A standby is a second instance that waits.")?
             }
             (WebsiteStep::Failover, _) => kill("Does the website survive the same kill now?"),
             (_, Trigger::MoreVisitors) => Advice::offer("What if more visitors come?", "More visitors", command),
@@ -240,8 +246,8 @@ impl Website<'_> {
     }
 
     /// Shows an experiment, and then its result. None if that is not the one that the step explains.
-    fn observe(&self, outcome: &Outcome, mut evidence: Evidence, conclusion: Option<Conclusion>) -> Option<Moment> {
-        let now = self.now.session.now();
+    fn observe(&self, outcome: &Outcome, mut evidence: Evidence, conclusion: Option<Conclusion>) -> Option<GuideFrame> {
+        let now = self.situation.session.now();
         let Conclusion { fact, advice } = if now < outcome.end {
             evidence.live = Some(outcome.sample.title.clone());
             Conclusion { fact: self.meanwhile(outcome), advice: Advice::default() }
@@ -250,12 +256,12 @@ impl Website<'_> {
             evidence.stale_read.clone_from(&outcome.stale_read);
             conclusion?
         };
-        Some(Moment { pause: Some(outcome.end.max(now)), ..Moment::new(fact, advice, evidence) })
+        Some(GuideFrame { pause: Some(outcome.end.max(now)), ..GuideFrame::new(fact, advice, evidence) })
     }
 
     fn meanwhile(&self, outcome: &Outcome) -> ServiceFact {
-        let is_outage_felt = self.now.monitor.is_some_and(|monitor| monitor.visitors.is_outage_felt());
-        let primary = sample::row(self.now).and_then(|row| row.primary);
+        let is_outage_felt = self.situation.monitor.is_some_and(|monitor| monitor.visitors.is_outage_felt());
+        let primary = sample::row(self.situation).and_then(|row| row.primary);
         match (self.fact(), primary) {
             (ServiceFact::Down, _) if !is_outage_felt => ServiceFact::Guide(GuideFact::Unanswered),
             (ServiceFact::Runs { .. }, Some(primary)) if outcome.stale_read.is_some() => {
@@ -296,7 +302,7 @@ impl Website<'_> {
                 (fact, go_on(text, "Next: More visitors", STANDBY, Some(Trigger::MoreVisitors)))
             }
             (WebsiteStep::SharedLoad, ServiceFact::Shared(_)) => {
-                let label = format!("Next: Kill {}", victim(self.now)?);
+                let label = format!("Next: Kill {}", victim(self.situation)?);
                 (fact, go_on("What if one of them dies?", label, TWO_ACTIVE, Some(Trigger::Kill)))
             }
             (WebsiteStep::SpareCapacity, ServiceFact::Runs { active, .. }) => {

@@ -18,7 +18,7 @@ use replicarium_table::website::{MANY, SERVERS};
 
 use super::experiment::OBSERVATION;
 use super::scene::{of_servers, staying};
-use super::{Memory, Moment, PUZZLE, set_up};
+use super::{GuideFrame, Memory, PUZZLE, set_up};
 
 /// What the kill of one server does in a copy of the run.
 #[derive(Clone)]
@@ -56,21 +56,20 @@ pub(crate) fn kill_each(real: &Session) -> Vec<Kill> {
     kills
 }
 
-pub(super) fn moment(has_passed: bool, now: &Situation<'_>, memory: &mut Memory) -> Moment {
-    let service = now
-        .grid
-        .shown_service()
-        .filter(|service| service.reads.as_ref().and_then(|name| now.grid.row(name)).is_some_and(FileRow::exists));
-    let Some((service, verdict)) = service.and_then(|service| Some((service, now.verdict(service)?))) else {
-        return set_up(PUZZLE, now);
+pub(super) fn moment(has_passed: bool, situation: &Situation<'_>, memory: &mut Memory) -> GuideFrame {
+    let service = situation.grid.shown_service().filter(|service| {
+        service.reads.as_ref().and_then(|name| situation.grid.row(name)).is_some_and(FileRow::exists)
+    });
+    let Some((service, verdict)) = service.and_then(|service| Some((service, situation.verdict(service)?))) else {
+        return set_up(PUZZLE, situation);
     };
-    if let Some(advice) = restore_rules(service, now) {
-        return Moment::off_script(advice);
+    if let Some(advice) = restore_rules(service, situation) {
+        return GuideFrame::off_script(advice);
     }
     if has_passed
         && verdict.serves_all()
         && verdict.row.single_points.is_empty()
-        && let kills = memory.kills.get_or_insert_with(|| kill_each(now.session))
+        && let kills = memory.kills.get_or_insert_with(|| kill_each(situation.session))
         && kills.iter().all(|kill| kill.trouble.is_none())
     {
         let evidence = Evidence {
@@ -79,33 +78,33 @@ pub(super) fn moment(has_passed: bool, now: &Situation<'_>, memory: &mut Memory)
             ..Evidence::default()
         };
         let advice = Advice::with_step(NOT_TRIED, "Finish the guide", Step::Recap);
-        return Moment::new(ServiceFact::Guide(GuideFact::SurvivesEachKill), advice, evidence);
+        return GuideFrame::new(ServiceFact::Guide(GuideFact::SurvivesEachKill), advice, evidence);
     }
     let fact = if verdict.serves_all() {
         ServiceFact::Guide(GuideFact::Goal)
     } else {
-        ServiceFact::of(service, verdict, now.session)
+        ServiceFact::of(service, verdict, situation.session)
     };
     let offer = Offer { label: "Kill each server".to_owned(), step: Step::KillEach };
-    let advice = Advice { offer: Some(offer), ..hint(memory.hints, service, verdict, now) };
-    Moment {
+    let advice = Advice { offer: Some(offer), ..hint(memory.hints, service, verdict, situation) };
+    GuideFrame {
         shows_marks: memory.hints > 0,
         controls: ControlScope::Rows,
-        ..Moment::new(fact, advice, Evidence::default())
+        ..GuideFrame::new(fact, advice, Evidence::default())
     }
 }
 
 /// The puzzle has a number of running servers, and many visitors.
-fn restore_rules(service: &Service, now: &Situation<'_>) -> Option<Advice> {
+fn restore_rules(service: &Service, situation: &Situation<'_>) -> Option<Advice> {
     let servers = format!("The puzzle has {SERVERS} running servers.");
-    if let Some(extra) = staying(now).nth(SERVERS) {
+    if let Some(extra) = staying(situation).nth(SERVERS) {
         return Some(Advice::offer(
             servers,
             format!("Remove {}", extra.id),
             Command::RemoveServer { server: extra.id },
         ));
     }
-    if let Some(command) = of_servers(now) {
+    if let Some(command) = of_servers(situation) {
         let label = match command {
             Command::Restart { server } => format!("Restart {server}"),
             Command::Resume { server } => format!("Resume {server}"),
@@ -121,11 +120,11 @@ fn restore_rules(service: &Service, now: &Situation<'_>) -> Option<Advice> {
 }
 
 /// The first hint shows the marks, and the second names the next move.
-fn hint(asked: u8, service: &Service, verdict: &Verdict, now: &Situation<'_>) -> Advice {
+fn hint(asked: u8, service: &Service, verdict: &Verdict, situation: &Situation<'_>) -> Advice {
     if asked == 0 {
         return Advice::hint("Every visitor needs a page. Change the design with − and +, and then test it.");
     }
-    match now.remove_mark(service, verdict) {
+    match situation.remove_mark(service, verdict) {
         None => Advice::hint("No mark is left, so test your design."),
         Some(cure) if !verdict.serves_all() => {
             let label = cure.offer.as_ref().map_or_default(|offer| format!("{}.", offer.label));

@@ -39,10 +39,12 @@ pub(super) fn inspect<T>(session: &Session, question: impl FnOnce(&Situation<'_>
 pub(crate) fn play(session: &mut Session, Scene { design, trigger, .. }: Scene) -> Result<(), String> {
     let began = session.now();
     for _ in 0..ROUNDS_LIMIT {
-        if inspect(session, |now| fits(design, now)) {
+        if inspect(session, |situation| fits(design, situation)) {
             break;
         }
-        if let Some(command) = inspect(session, |now| correction(design, now).filter(|_| !now.has_requests())) {
+        if let Some(command) =
+            inspect(session, |situation| correction(design, situation).filter(|_| !situation.has_requests()))
+        {
             session.apply(command).map_err(|error| refusal(&error))?;
         }
         session.advance(session.now() + ROUND);
@@ -53,7 +55,7 @@ pub(crate) fn play(session: &mut Session, Scene { design, trigger, .. }: Scene) 
         session.advance(session.now() + DRAINING + chart);
     }
     let Some(trigger) = trigger else { return Ok(()) };
-    let Some(command) = inspect(session, |now| command_of(trigger, now)) else { return Ok(()) };
+    let Some(command) = inspect(session, |situation| command_of(trigger, situation)) else { return Ok(()) };
     if trigger == Trigger::Write && design.read_from != ReadTarget::Primary {
         session.advance(session.now() + unlucky_delay(session, &command));
     }
@@ -74,66 +76,66 @@ fn unlucky_delay(session: &Session, write: &Command) -> Span {
     (0..WRITE_DELAYS_MS).map(Span::from_millis).filter_map(try_after).min().map_or(Span::ZERO, |(_, delay)| delay)
 }
 
-pub(super) fn command_of(trigger: Trigger, now: &Situation<'_>) -> Option<Command> {
-    let service = now.grid.shown_service()?;
+pub(super) fn command_of(trigger: Trigger, situation: &Situation<'_>) -> Option<Command> {
+    let service = situation.grid.shown_service()?;
     Some(match trigger {
-        Trigger::Kill => Command::Kill { server: victim(now)? },
+        Trigger::Kill => Command::Kill { server: victim(situation)? },
         Trigger::MoreVisitors => service.with_traffic(MANY),
         Trigger::ShareLoad => service.with_option(ServiceOption::active_active()),
-        Trigger::Write => sample::change(sample::row(now)?),
+        Trigger::Write => sample::change(sample::row(situation)?),
     })
 }
 
 /// An active instance, if possible one that takes no primary with it.
-pub(super) fn victim(now: &Situation<'_>) -> Option<ServerId> {
-    let active = now.grid.shown_service()?.servers(InstanceState::Active);
-    active.into_iter().rev().min_by_key(|server| now.grid.leads_a_file(*server))
+pub(super) fn victim(situation: &Situation<'_>) -> Option<ServerId> {
+    let active = situation.grid.shown_service()?.servers(InstanceState::Active);
+    active.into_iter().rev().min_by_key(|server| situation.grid.leads_a_file(*server))
 }
 
-pub(super) fn staying<'a>(now: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a Column> {
-    now.grid.columns.iter().filter(|column| !column.is_leaving)
+pub(super) fn staying<'a>(situation: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a Column> {
+    situation.grid.columns.iter().filter(|column| !column.is_leaving)
 }
 
 /// Whether the cluster has the design, and has finished its work on it.
-pub(super) fn fits(design: Design, now: &Situation<'_>) -> bool {
+pub(super) fn fits(design: Design, situation: &Situation<'_>) -> bool {
     let has_instances = |service: &Service| {
         let active = if design.shares_load { design.instances } else { 1 };
         service.ready() == usize::from(design.instances)
             && service.servers(InstanceState::Active).len() == usize::from(active)
     };
-    correction(design, now).is_none()
-        && !now.has_requests()
-        && now.grid.shown_service().is_some_and(has_instances)
-        && sample::row(now).is_some_and(|row| is_settled(row, now))
+    correction(design, situation).is_none()
+        && !situation.has_requests()
+        && situation.grid.shown_service().is_some_and(has_instances)
+        && sample::row(situation).is_some_and(|row| is_settled(row, situation))
 }
 
 /// The next command towards a design.
-pub(super) fn correction(design: Design, now: &Situation<'_>) -> Option<Command> {
-    if let Some(command) = of_servers(now).or_else(|| of_rules(design, now)) {
+pub(super) fn correction(design: Design, situation: &Situation<'_>) -> Option<Command> {
+    if let Some(command) = of_servers(situation).or_else(|| of_rules(design, situation)) {
         return Some(command);
     }
-    let Some(row) = sample::row(now) else { return sample::create(now).meant };
-    let Some(service) = now.grid.shown_service() else { return now.grid.new_website() };
-    of_file(design, row, now).or_else(|| of_service(design, service, row))
+    let Some(row) = sample::row(situation) else { return sample::create(situation).meant };
+    let Some(service) = situation.grid.shown_service() else { return situation.grid.new_website() };
+    of_file(design, row, situation).or_else(|| of_service(design, service, row))
 }
 
-pub(super) fn of_servers(now: &Situation<'_>) -> Option<Command> {
-    if !now.grid.cut_lanes.is_empty() || staying(now).any(|column| column.state == ServerState::CutOff) {
+pub(super) fn of_servers(situation: &Situation<'_>) -> Option<Command> {
+    if !situation.grid.cut_lanes.is_empty() || staying(situation).any(|column| column.state == ServerState::CutOff) {
         return Some(Command::HealAll);
     }
-    if let Some(stopped) = staying(now).find(|column| !column.is_running()) {
+    if let Some(stopped) = staying(situation).find(|column| !column.is_running()) {
         return Some(stopped.main_button().command);
     }
-    let can_add = now.grid.limit(&ADD_SERVER).is_none();
-    if staying(now).count() < SERVERS && can_add { Some(ADD_SERVER) } else { None }
+    let can_add = situation.grid.limit(&ADD_SERVER).is_none();
+    if staying(situation).count() < SERVERS && can_add { Some(ADD_SERVER) } else { None }
 }
 
-fn of_rules(design: Design, now: &Situation<'_>) -> Option<Command> {
-    let rules = now.grid.write_rules.as_ref()?;
+fn of_rules(design: Design, situation: &Situation<'_>) -> Option<Command> {
+    let rules = situation.grid.write_rules.as_ref()?;
     let slow_repair =
         Command::SetPolicy { changes: vec![PolicyChange::Control(ControlChange::RepairAfter(REPAIR_AFTER))] };
     // A run from an earlier release would replace an instance in the middle of an experiment.
-    if now.session.settings().policy.control.repair_after < REPAIR_AFTER {
+    if situation.session.settings().policy.control.repair_after < REPAIR_AFTER {
         return Some(slow_repair);
     }
     if rules.waits_for_acks != design.waits_for_acks {
@@ -147,9 +149,9 @@ fn of_rules(design: Design, now: &Situation<'_>) -> Option<Command> {
     rules.changed.iter().map(|rule| rule.reset.clone()).find(|reset| !is_of_repair(reset))
 }
 
-fn of_file(design: Design, row: &FileRow, now: &Situation<'_>) -> Option<Command> {
+fn of_file(design: Design, row: &FileRow, situation: &Situation<'_>) -> Option<Command> {
     if row.primary.is_none()
-        && let Some(advice) = now.session.advice(row.file)
+        && let Some(advice) = situation.session.advice(row.file)
     {
         return Some(advice.command());
     }

@@ -7,7 +7,7 @@ use replicarium_engine::world::ledger::Verdict;
 
 use super::requests::{Request, Verb};
 use super::{Phase, ReachedGoal, SHORT_WAIT_UNITS, ScheduleRun};
-use crate::analysis::experiment::moment::Moment;
+use crate::analysis::experiment::moment::WritePhase;
 use crate::analysis::search::origin::{OTHER_FILE, Origin, Target};
 use crate::analysis::search::schedule::{ScheduleEnd, ScheduledWait, TargetFile};
 use crate::analysis::search::settings::SearchGoal;
@@ -64,7 +64,7 @@ impl ScheduleRun {
     pub(super) fn probe(&mut self, origin: &Origin, target: &Target, mut probe: Probe) {
         match self.unserved(origin) {
             Some(request) if self.is_open(request) => {
-                return self.begin_wait(origin, target, ScheduledWait::For(Moment::Response));
+                return self.begin_wait(origin, target, ScheduledWait::For(WritePhase::Response));
             }
             Some(request) => return self.end(origin, target, Some(request)),
             None => {}
@@ -72,7 +72,7 @@ impl ScheduleRun {
         let now = self.session.now();
         let world = &self.session.world;
         match probe.pending.map(|pending| (pending, world.outcome_of(pending.operation))) {
-            Some((_, None)) => self.begin_wait(origin, target, ScheduledWait::For(Moment::Response)),
+            Some((_, None)) => self.begin_wait(origin, target, ScheduledWait::For(WritePhase::Response)),
             Some((PendingProbe { operation, is_late }, Some(outcome))) if is_outage(outcome) => {
                 probe.pending = None;
                 probe.failures += usize::from(is_late);

@@ -4,13 +4,13 @@ use replicarium_engine::replication::{Describe as _, Importance};
 use replicarium_engine::sim::{GroupId, NodeId, ServerId, Time};
 use replicarium_engine::world::{EventKind, MessageKind, World};
 
-use crate::analysis::experiment::moment::Moment;
+use crate::analysis::experiment::moment::WritePhase;
 
 /// The server that has taken a step, if the event marks one.
 pub fn server_of(kind: &EventKind, group: GroupId) -> Option<ServerId> {
     match kind {
         EventKind::Protocol { server, fact, .. } if fact.importance() != Importance::Routine => Some(*server),
-        _ => Moment::of(kind, group)?.1,
+        _ => WritePhase::of(kind, group)?.1,
     }
 }
 

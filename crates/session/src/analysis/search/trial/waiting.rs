@@ -5,7 +5,7 @@ use replicarium_engine::world::EventKind;
 
 use super::requests::Request;
 use super::{SHORT_WAIT_UNITS, STEP_WAIT_UNITS, ScheduleRun, steps};
-use crate::analysis::experiment::moment::Moment;
+use crate::analysis::experiment::moment::WritePhase;
 use crate::analysis::search::origin::{Origin, Target};
 use crate::analysis::search::schedule::ScheduledWait;
 use crate::analysis::why::troubles::ending::ended;
@@ -81,8 +81,8 @@ impl ScheduleRun {
             }
             let step = if wait == ScheduledWait::Step { steps::server_of(kind, target.group) } else { None };
             roles.subject = step.or(roles.subject);
-            let Some((moment, server)) = Moment::of(kind, target.group) else { return step.is_some() };
-            if moment == Moment::NewLeader {
+            let Some((moment, server)) = WritePhase::of(kind, target.group) else { return step.is_some() };
+            if moment == WritePhase::NewLeader {
                 roles.on_new_leader(server);
             }
             let is_awaited = wait == ScheduledWait::AnyMoment || wait == ScheduledWait::For(moment);
