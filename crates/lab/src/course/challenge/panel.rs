@@ -259,7 +259,9 @@ impl Panel<'_> {
         let is_changed = !session.commands().is_empty() || session.scenario().overrides != exercise.scenario.overrides;
         let is_graded = opened.grade.is_some() && opened.is_unchanged_since_submission(session);
         let is_grading = opened.graded.is_some();
-        let is_reviewed = challenge.review.is_some() && exercise.kind != Kind::Build;
+        // A review hides the commands, but not the settings.
+        let has_only_settings = exercise.kind == Kind::Build && exercise.allowed.commands.is_empty();
+        let is_reviewed = challenge.review.is_some() && !has_only_settings;
         let test = if challenge.is_testing && challenge.review.is_none() { "End my test" } else { "Break it myself" };
         html! {
             <div key="way" class="lesson-way">
