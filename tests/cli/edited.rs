@@ -101,8 +101,8 @@ fn only_a_submission_that_an_earlier_page_saved_keeps_the_partial_checks() {
 #[test]
 fn a_saved_file_is_refused_after_an_edit_but_not_after_a_change_of_its_name_or_spelling() {
     for saved in [SAVED, ALL_ANSWERS] {
-        let respelled = format!("# Week 3\n{}", saved.replace("revision = ", "revision=")).replace('\n', "\r\n");
-        let renamed = saved.replace("Student A", "Student B");
+        let respelled = format!("# Week 3\n{}", saved.replacen("revision = ", "revision=", 1)).replace('\n', "\r\n");
+        let renamed = saved.replacen("Student A", "Student B", 1);
         for row in rows("kept", "lose-an-ok", &[saved.to_owned(), respelled, renamed]) {
             assert_eq!([&row["grade"]["score"], &row["tries"]], [3, 2], "{row}");
         }
