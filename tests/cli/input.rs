@@ -130,7 +130,7 @@ fn folders_and_binary_files_are_rejected() {
     );
     fs::write(&path, format!("{KILLED}\0")).unwrap();
     let null = replicarium(&["run", path.to_str().unwrap()]);
-    assert!(null.refusal().contains(", line 25: invalid TOML"), "{}", null.err);
+    assert!(null.refusal().contains(", line 25: this is not UTF-8 text"), "{}", null.err);
 }
 
 #[test]

@@ -71,7 +71,7 @@ async function openCluster(page, file, title = file) {
 
 async function openRun(page, title) {
   await click(page, "runs");
-  await page.locator(".kept-runs").getByRole("button", { name: title instanceof RegExp ? new RegExp(`^Open .*${title.source}`) : `Open ${title}` }).click();
+  await page.locator(".kept-runs").getByRole("button", { name: `Open ${title}` }).click();
   await page.locator("dialog[open]").waitFor({ state: "detached" });
 }
 
@@ -285,7 +285,8 @@ test("the browser of a496fd34 keeps its clusters, its demo, its draft and each s
 
   // The visitor wrote thesis.txt in the lab, and then opened an example.
   await page.goto(`${HOME}?lab`);
-  await openRun(page, /thesis\.txt/);
+  await openRun(page, "Split brain");
+  await page.getByTestId("branch-0").locator(".branch-switch").click();
   await shows(page, "copy-S2-thesis.txt", /Chapter one/);
   await page.goto(`${HOME}#/editor`);
   assert.equal(await page.getByTestId("edit-summary").inputValue(), "One server has the only copy.");

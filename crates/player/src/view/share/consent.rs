@@ -46,7 +46,7 @@ pub(super) fn Consent(Props { files, draw }: &Props) -> Html {
     let checkboxes = html! {
         if !files.is_empty() {
             <div class="share-private" role="group" aria-label="Private files">
-                <p class="share-note">{ "Anyone with the link can read what it holds, so it has filler in place of these files." }</p>
+                <p class="share-note">{ "Anyone with the link can read the files that you include. It has filler in place of the others." }</p>
                 { files.iter().map(checkbox).collect::<Html>() }
             </div>
         }
