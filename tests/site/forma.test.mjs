@@ -95,7 +95,7 @@ const beforeHandIn = () => ({ "cmi.suspend_data": savedRecord({ progress: solved
 const leave = (tab) => tab.goto(new URL("/course", tab.url()).href);
 const launcherOf = (tab) => tab.mainFrame().childFrames()[0];
 const hidePage = (tab) => launcherOf(tab).evaluate(() => dispatchEvent(new PageTransitionEvent("pagehide")));
-const solvedCount = async ({ page }) => Number(await page.locator("progress").first().getAttribute("value"));
+const solvedCount = async ({ find }) => Number(await find("course").locator("progress").first().getAttribute("value"));
 
 /** Waits until the tab has saved what it found at its launch. */
 const hasSaved = ({ tab }) => tab.waitForFunction(() => window.values["cmi.suspend_data"]?.startsWith("r2:"));
