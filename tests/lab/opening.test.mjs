@@ -122,6 +122,7 @@ test("the notice is saved with its run", () => withLab(DESKTOP, IDLE, async (lab
   await expectNoNotice(lab);
   await lab.goTo(RELEASED);
   await expectNotice(lab);
+  await lab.click("add-server");
   await lab.page.reload();
   assert.match(await lab.text("toast"), /restored after the reload/);
   await expectNotice(lab);

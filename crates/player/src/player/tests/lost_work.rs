@@ -242,7 +242,7 @@ fn each_run_of_a_story_is_saved_once_it_has_the_visitors_files() {
     visitor.send(StoryMessage::Go(Move::Return));
     visitor.send(Message::Confirm);
     visitor.write("c");
-    visitor.send(RunMessage::Seek(0.0));
+    visitor.send(RunMessage::Undo);
     visitor.write("d");
     let saved = &visitor.saved_stories;
     let files = saved.iter().map(|story| written_in(Branches::from_bytes(&story.bytes).unwrap().session()));
