@@ -34,7 +34,6 @@ pub use catalog::folder::{COURSE_FILE, COURSE_SIZE_LIMIT_BYTES};
 pub use catalog::index::{Course, Entry, Part};
 pub use catalog::outline::Outline;
 pub use criteria::check::{is_measurement, kept};
-pub use criteria::depth::Depth;
 pub use criteria::result::Counterexample;
 #[doc(hidden)]
 pub use criteria::withstood::WithstoodFailure;
@@ -42,6 +41,7 @@ pub use error::ExerciseError;
 pub use exercise::allowed::{Allowed, Limits, NotAllowed, is_test, name_of};
 pub use exercise::attempt::{Attempt, Running};
 pub use exercise::criterion::{Audited, Criterion, Seeds};
+pub use exercise::depth::Depth;
 pub use exercise::fact::{Fact, hold};
 pub use exercise::observation::Observation;
 pub use exercise::question::{MomentOf, MomentQuestion, PossibleAnswer, Question, Right};

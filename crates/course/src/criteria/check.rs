@@ -9,7 +9,6 @@ use replicarium_scenario::{Condition, Counted, Expectation, Override, Scenario, 
 use replicarium_session::analysis::{Audit, AuditFindings, Finding, Harm, HarmDone, Progress};
 use replicarium_session::{Fulfilment, Session};
 
-use crate::criteria::depth::Depth;
 use crate::criteria::fault_search::FaultSearch;
 use crate::criteria::key_moment::{finding, is_about_nines};
 use crate::criteria::result::{Counterexample, CriterionResult};
@@ -19,6 +18,7 @@ use crate::criteria::{cause, evidence, fault_times, narration};
 use crate::error::ExerciseError;
 use crate::exercise::attempt::{Attempt, Running};
 use crate::exercise::criterion::{Audited, Criterion, KEPT, Seeds};
+use crate::exercise::depth::Depth;
 use crate::exercise::{Exercise, Kind};
 
 /// The check of one criterion, in progress.

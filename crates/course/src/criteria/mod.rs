@@ -2,7 +2,6 @@
 
 pub(crate) mod cause;
 pub(crate) mod check;
-pub(crate) mod depth;
 pub(crate) mod evidence;
 pub(crate) mod fault_search;
 pub(crate) mod fault_times;

@@ -10,11 +10,11 @@ use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Audit, SearchFault, SearchSettings};
 
-use crate::criteria::depth::Depth;
 use crate::criteria::tolerance::Tolerance;
 use crate::exercise::Exercise;
 use crate::exercise::allowed::NotAllowed;
 use crate::exercise::criterion::Criterion;
+use crate::exercise::depth::Depth;
 use crate::format::fields::{ReadError, all, overrides};
 use crate::format::form::{CriterionForm, ExerciseForm};
 

@@ -11,10 +11,10 @@ use replicarium_scenario::embedding::Problem;
 use replicarium_session::Session;
 use replicarium_session::analysis::{AuditCase, Fault, Harm, HarmDone, Mechanism};
 
-use crate::criteria::depth::Depth;
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::criteria::{cause, evidence};
 use crate::exercise::criterion::harms;
+use crate::exercise::depth::Depth;
 use crate::format::form::ToleratesForm;
 
 /// The most sets of servers or zones that are tried.

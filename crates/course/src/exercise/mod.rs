@@ -4,6 +4,7 @@ pub(crate) mod allowed;
 pub(crate) mod arithmetic;
 pub(crate) mod attempt;
 pub(crate) mod criterion;
+pub(crate) mod depth;
 pub(crate) mod fact;
 pub(crate) mod observation;
 pub(crate) mod overrides;

@@ -5,7 +5,6 @@ use replicarium_session::InterpreterTimeouts;
 use replicarium_session::analysis::Progress;
 
 use crate::criteria::check::CriterionCheck;
-use crate::criteria::depth::Depth;
 use crate::criteria::narration;
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::criteria::rubric::Rubric;
@@ -13,6 +12,7 @@ use crate::error::ExerciseError;
 use crate::exercise::allowed::NotAllowed;
 use crate::exercise::attempt::Attempt;
 use crate::exercise::criterion::Criterion;
+use crate::exercise::depth::Depth;
 use crate::exercise::{Exercise, Kind};
 use crate::grading::secret::Secret;
 use crate::questions::answer_key::Deciding;

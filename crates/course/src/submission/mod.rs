@@ -15,8 +15,8 @@ use replicarium_scenario::{Override, TimedCommand, command_text, exact_span, tom
 use replicarium_session::ENGINE_VERSION;
 use serde::Deserialize;
 
-use crate::criteria::depth::Depth;
 use crate::error::ExerciseError;
+use crate::exercise::depth::Depth;
 use crate::exercise::{Exercise, Trial};
 use crate::format::checksum::{self, with_checksum};
 use crate::format::fields;
