@@ -5,8 +5,9 @@ mod cases;
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::session::{Search, SearchGoal, Session};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Search, SearchGoal};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use self::cases::Case;
@@ -61,8 +62,9 @@ fn sweep(case: &Case, rate: u32) -> Option<u64> {
         run.stop_saving_worlds();
         run.advance(run.start() + scenario.until);
         events += run.events().len() as u64;
-        let is_wipe =
-            |event: &&replicarium::world::Event| matches!(event.kind, replicarium::world::EventKind::DiskWiped { .. });
+        let is_wipe = |event: &&replicarium_engine::world::Event| {
+            matches!(event.kind, replicarium_engine::world::EventKind::DiskWiped { .. })
+        };
         let is_fair = run.events().incidents().iter().filter(is_wipe).count() <= case.settings.lost_disks;
         finds += u64::from(is_fair && has_failed(&run, case.settings.goals[0]));
         if events >= SWEEP_EVENTS || finds == SEARCHES {
@@ -81,7 +83,7 @@ fn has_failed(run: &Session, goal: SearchGoal) -> bool {
             .report
             .keys
             .iter()
-            .any(|key| matches!(key.verdict, replicarium::consistency::Verdict::No(_))),
+            .any(|key| matches!(key.verdict, replicarium_consistency::Verdict::No(_))),
     }
 }
 

@@ -20,37 +20,33 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! For a test, start with [`Cluster`], whose calls run virtual time until they have their answer.
+//! | to do this | start with |
+//! |---|---|
+//! | write a headless test, whose calls wait for their answers | [`Cluster`] |
+//! | run a scenario, move in its time, and ask why a file was lost | [`session::Session`] |
+//! | search for the faults that break a design, or audit it | [`session::Search`], [`session::Audit`] |
+//! | check what a real database can lose | [`systems`], [`session::DatabaseSearch`] |
+//! | check a history for linearizability | [`consistency`] |
+//! | compute a design's nines | [`durability`] |
 //!
-//! The feature `app` adds the page, `cli` the command line, and `api` the JavaScript interface. Without them, there is
-//! only the engine, with no browser dependencies. The layers live in the `replicarium-*` crates, but only this crate's
-//! paths are stable.
+//! Without its default features, the crate has neither the page nor the command line. The crates `replicarium-*` behind
+//! it can change in any release.
 
-pub mod check;
-pub mod replication;
-#[cfg(feature = "report")]
-pub mod report;
 pub mod session;
+pub mod sim;
 pub mod world;
 
+// The npm package is this crate with the exports of `replicarium_api` linked in.
 #[cfg(feature = "api")]
-#[doc(inline)]
-pub use replicarium_api as api;
+use replicarium_api as _;
 #[doc(inline)]
 pub use replicarium_cluster::{self as cluster, Cluster, Error, ErrorKind, ServiceOptions};
 #[doc(inline)]
 pub use replicarium_consistency as consistency;
 #[doc(inline)]
-pub use replicarium_course::{self as exercise, glossary};
-#[doc(inline)]
 pub use replicarium_durability as durability;
 #[doc(inline)]
 pub use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
-#[doc(inline)]
-pub use replicarium_engine::{client, event, notation, sim, text};
-#[cfg(feature = "app")]
-#[doc(inline)]
-pub use replicarium_lab as app;
 #[doc(inline)]
 pub use replicarium_systems as systems;
 

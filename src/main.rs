@@ -1,5 +1,5 @@
 //! Mounts the page.
 
 fn main() {
-    replicarium::app::mount();
+    replicarium_lab::mount();
 }

@@ -67,7 +67,7 @@ async fn mount() {
     // These tests are about the stage.
     let history = web_sys::window().and_then(|window| window.history().ok()).expect("a history");
     history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some("?view=stage")).expect("the address changes");
-    replicarium::app::mount();
+    replicarium_lab::mount();
     find("[data-testid='server-S1']").await;
     // The default scenario has a workload. These tests need an idle cluster.
     open_example("three-copies").await;
@@ -263,7 +263,7 @@ async fn a_scenario_file_is_opened_and_can_be_shared() {
     click("[data-testid='share']").await;
     let link: web_sys::HtmlTextAreaElement = find("[data-testid='share-link']").await.unchecked_into();
     let fragment = link.value().split_once('#').expect("a fragment").1.to_owned();
-    let opened = replicarium::session::Session::from_link(&fragment).expect("the link opens");
+    let opened = replicarium_session::Session::from_link(&fragment).expect("the link opens");
     assert_eq!((opened.scenario().title(), opened.seed()), ("Two servers of my own", 7));
 }
 

@@ -10,10 +10,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use allocation_counter::AllocationInfo;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, Span};
-use replicarium::world::{Command, Placement, ReadFrom};
 use replicarium::{Cluster, Error, ServiceOptions};
+use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::{Command, Placement, ReadFrom};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 const PROTOCOLS: [&str; 5] = ["primary-replica", "chain", "raft", "quorum", "erasure"];
 

@@ -2,11 +2,11 @@
 
 pub mod headless;
 
-use replicarium::check::{Checker, Meter};
-use replicarium::client::{Arrivals, ClientSettings, Popularity, Size, Workload};
-use replicarium::replication::ProtocolKind;
-use replicarium::sim::{Content, Span, Time, ZoneId};
-use replicarium::world::{Command, Placement, World, WorldSettings};
+use replicarium_engine::check::{Checker, Meter};
+use replicarium_engine::client::{Arrivals, ClientSettings, Popularity, Size, Workload};
+use replicarium_engine::replication::ProtocolKind;
+use replicarium_engine::sim::{Content, Span, Time, ZoneId};
+use replicarium_engine::world::{Command, Placement, World, WorldSettings};
 
 /// A primary–replica cluster under a steady load of 100-byte writes.
 fn cluster(servers: u16, writes_per_second: u32) -> World {

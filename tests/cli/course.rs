@@ -212,7 +212,7 @@ fn across_revisions_the_best_share_counts_and_partial_work_is_never_full() {
 
 /// Saved progress that calls `lose-an-ok` solved, and has a current answer to `keep-the-dose` but no tries.
 fn stripped_progress() -> String {
-    let engine = format!("engine = \"{}\"", replicarium::session::ENGINE_VERSION);
+    let engine = format!("engine = \"{}\"", replicarium_session::ENGINE_VERSION);
     let lines = str::from_utf8(DOSE).expect("it is text").lines().filter(|line| !line.starts_with("engine"));
     let attempt = [engine.as_str()].into_iter().chain(lines).collect::<Vec<_>>().join("\n");
     format!(

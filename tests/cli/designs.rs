@@ -1,6 +1,6 @@
 //! `lint` lists the allowed designs that pass a build challenge.
 
-use replicarium::exercise::text_of;
+use replicarium_course::text_of;
 use serde_json::{Value, json};
 
 use crate::class::file;

@@ -1,8 +1,8 @@
 //! One edited line earns no marks, and the submissions of earlier releases keep theirs.
 
-use replicarium::exercise::progress::{Learner, Progress};
-use replicarium::exercise::{ENGINE_VERSION, Exercise, Provenance, Submission, grade, with_checksum};
-use replicarium::session::Override;
+use replicarium_course::progress::{Learner, Progress};
+use replicarium_course::{ENGINE_VERSION, Exercise, Provenance, Submission, grade, with_checksum};
+use replicarium_scenario::Override;
 use serde_json::Value;
 
 use crate::class::{assert_mentions, file, folder};

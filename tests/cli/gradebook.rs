@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use replicarium::exercise::{Exercise, Submission, text_of};
-use replicarium::session::Session;
-use replicarium::world::Command;
+use replicarium_course::{Exercise, Submission, text_of};
+use replicarium_engine::world::Command;
+use replicarium_session::Session;
 
 use crate::class::{Files, PASS, PDF, file, folder, grade, partial, zip};
 use crate::grade::GOOD;
@@ -195,7 +195,7 @@ fn the_teachers_page_names_the_belief_behind_a_wrong_answer() {
         submission.answers.insert(question.id.clone(), id.to_owned());
         submission
     };
-    let is_wrong = |id: &str| !replicarium::exercise::grade(&exercise, &answered(id)).unwrap().criteria[0].passed;
+    let is_wrong = |id: &str| !replicarium_course::grade(&exercise, &answered(id)).unwrap().criteria[0].passed;
     let wrong = question.answers.iter().find(|answer| is_wrong(&answer.id)).unwrap();
     let path = file("page-answer.toml", answered(&wrong.id).text().unwrap().as_bytes());
     let page = replicarium(&["grade", "one-copy", &path, "--format", "html"]).out;

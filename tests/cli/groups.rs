@@ -1,6 +1,6 @@
 //! `grade` on the submissions of groups. No grade may go to a student outside the group.
 
-use replicarium::exercise::assigned_seed;
+use replicarium_course::assigned_seed;
 
 use crate::Ended;
 use crate::class::{Files, PASS, assert_mentions, file, grade, partial, results, zip};

@@ -1,6 +1,6 @@
 //! `grade` counts tries across variants, and `lint` reports the chance of guessing.
 
-use replicarium::exercise::{Attempt, Exercise, Streak, Submission, assigned_seed, text_of};
+use replicarium_course::{Attempt, Exercise, Streak, Submission, assigned_seed, text_of};
 use serde_json::Value;
 
 use crate::class::{assert_mentions, file};

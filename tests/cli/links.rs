@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, ServerId, Span};
-use replicarium::world::{Command, Placement};
+use replicarium_engine::sim::{Content, ServerId, Span};
+use replicarium_engine::world::{Command, Placement};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use serde_json::Value;
 
 use crate::{replicarium, replicarium_reading};

@@ -52,7 +52,12 @@ because = "{text}"
 #[track_caller]
 fn assert_plain(ended: &Ended) {
     for letter in ended.out.chars().chain(ended.err.chars()) {
-        assert!(replicarium::text::is_harmless(letter) || letter == '\n', "{letter:?} in {}{}", ended.out, ended.err);
+        assert!(
+            replicarium_engine::text::is_harmless(letter) || letter == '\n',
+            "{letter:?} in {}{}",
+            ended.out,
+            ended.err
+        );
     }
 }
 

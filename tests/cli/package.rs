@@ -216,9 +216,9 @@ fn an_exercise_with_any_file_name_is_packed_under_a_short_name_and_its_submissio
         let ended = replicarium(&["package", site.to_str().unwrap(), exercise, "--to", to.to_str().unwrap()]);
         assert!(ended.code == Some(0) && ended.err.contains(&format!("short name {id}")), "{}", ended.err);
         let files = contents(&to);
-        let map = replicarium::exercise::Course::read("course.toml", &files[3].1).unwrap();
+        let map = replicarium_course::Course::read("course.toml", &files[3].1).unwrap();
         assert_eq!((map.entries[0].id.as_str(), &files[4].0), (id, &format!("exercises/{id}.toml")));
-        let packed = replicarium::exercise::Exercise::parse("a.toml", &files[4].1).unwrap();
+        let packed = replicarium_course::Exercise::parse("a.toml", &files[4].1).unwrap();
         assert!(packed.solutions.is_empty() && packed.wrong.is_empty() && packed.teacher.is_none(), "{}", files[4].1);
         for named in [id, name] {
             fs::write(&submission, crate::grade::GOOD.replace("lose-an-ok", named)).unwrap();
@@ -252,7 +252,7 @@ fn a_course_is_packed_in_its_order_and_without_solutions() {
         let ended = replicarium(&["package", site.to_str().unwrap(), &course, "--to", to.to_str().unwrap()]);
         assert!(ended.out.contains("Clinic <IT>, 3 exercises"), "{}", ended.err);
         let files = contents(&to);
-        let map = replicarium::exercise::Course::read("course.toml", &files[3].1).unwrap();
+        let map = replicarium_course::Course::read("course.toml", &files[3].1).unwrap();
         assert!(map.entries.iter().map(|entry| &entry.id).eq(["the-flood", "keep-the-dose", "lose-an-ok"]));
         assert_eq!(files.iter().filter(|(name, _)| name.starts_with("exercises/")).count(), 4);
         assert!(!files.iter().any(|(_, text)| text.contains("[[solution]]")));

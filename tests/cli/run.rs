@@ -4,8 +4,9 @@ use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
 
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::Span;
+use replicarium_engine::sim::Span;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use serde_json::Value;
 
 use crate::{program, replicarium, scratch};

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use replicarium::session::ENGINE_VERSION;
+use replicarium_session::ENGINE_VERSION;
 
 use crate::{Ended, ended, program, replicarium, scratch};
 

@@ -7,9 +7,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::{env, fs};
 
-use replicarium::exercise::{Exercise, Submission};
-use replicarium::session::{Branches, Scenario, Session, command_from_line, command_text};
-use replicarium::sim::{ClientId, Span};
+use replicarium_course::{Exercise, Submission};
+use replicarium_engine::sim::{ClientId, Span};
+use replicarium_scenario::{Scenario, command_from_line, command_text};
+use replicarium_session::{Branches, Session};
 
 use super::packed::{link_opening, payload, payload_of_link, read_branches};
 

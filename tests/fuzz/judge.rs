@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Opening, Scenario, Session};
-use replicarium::sim::Span;
+use replicarium_engine::sim::Span;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Opening, Session};
 
 /// The most steps for opening a run: enough for the commands of its first seconds.
 const STEPS_LIMIT: usize = 400;

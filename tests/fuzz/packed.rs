@@ -3,8 +3,8 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bolero::check;
-use replicarium::session::{Opening, StoredBranches, Turn};
-use replicarium::sim::Span;
+use replicarium_engine::sim::Span;
+use replicarium_session::{Opening, StoredBranches, Turn};
 
 use super::judge::{accepted, advance, judge, open};
 

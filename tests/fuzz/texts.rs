@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use bolero::check;
-use replicarium::exercise::{Exercise, Submission};
-use replicarium::session::{
-    Scenario, Session, command_from_line, command_from_text, command_text, nearest_setting, override_from_line,
+use replicarium_course::{Exercise, Submission};
+use replicarium_engine::sim::{ClientId, Span};
+use replicarium_scenario::{
+    Scenario, command_from_line, command_from_text, command_text, nearest_setting, override_from_line,
 };
-use replicarium::sim::{ClientId, Span};
+use replicarium_session::Session;
 
 use super::judge::{accepted, advance, judge, run};
 

@@ -3,9 +3,10 @@
 use std::sync::{Arc, OnceLock};
 
 use bolero::check;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span};
-use replicarium::world::{Command, CopyCount, Placement, ReadFrom};
+use replicarium_engine::sim::{Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span};
+use replicarium_engine::world::{Command, CopyCount, Placement, ReadFrom};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 use super::judge::judge;
 

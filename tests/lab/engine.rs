@@ -4,10 +4,11 @@ use std::error::Error;
 use std::sync::Arc;
 use std::{env, fs};
 
-use replicarium::exercise::{Course, Exercise, Kind, Submission, assigned_seed};
-use replicarium::session::{EVENTS_LIMIT, Scenario, Session};
-use replicarium::sim::{ClientId, Content, ServerId, Span};
-use replicarium::world::{Command, Placement};
+use replicarium_course::{Course, Exercise, Kind, Submission, assigned_seed};
+use replicarium_engine::sim::{ClientId, Content, ServerId, Span};
+use replicarium_engine::world::{Command, Placement};
+use replicarium_scenario::Scenario;
+use replicarium_session::{EVENTS_LIMIT, Session};
 use serde_json::{Value, json};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;

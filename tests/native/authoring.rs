@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::sim::Span;
+use replicarium_engine::sim::Span;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 
 fn read(text: &str) -> Result<Scenario, String> {
     let text = format!("version = 2\n{text}\n[[files]]\nname = \"a\"\ntext = \"one\"\n");
@@ -70,7 +71,7 @@ fn a_scenarios_descriptions_are_optional() {
 
 #[cfg(feature = "schema")]
 mod every_field {
-    use replicarium::session::{Override, Scenario, scenario_schema};
+    use replicarium_scenario::{Override, Scenario, scenario_schema};
     use serde_json::Value;
 
     /// Collects the keys of all fields below this part of the schema.

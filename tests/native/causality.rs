@@ -4,11 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use replicarium::replication::primary_replica::Settings;
-use replicarium::replication::{Acks, Policy};
-use replicarium::session::{Causality, Cone, Fate, Heartbeats, Scenario, Session};
-use replicarium::sim::{Content, CoordinatorId, EventId, NodeId, ServerId, Span, Time};
-use replicarium::world::{Command, Event, EventKind, MessageKind, Placement, ReadFrom, WorldSettings};
+use replicarium_engine::replication::primary_replica::Settings;
+use replicarium_engine::replication::{Acks, Policy};
+use replicarium_engine::sim::{Content, CoordinatorId, EventId, NodeId, ServerId, Span, Time};
+use replicarium_engine::world::{Command, Event, EventKind, MessageKind, Placement, ReadFrom, WorldSettings};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Causality, Cone, Fate, Heartbeats};
 
 const S1: ServerId = ServerId(1);
 const S2: ServerId = ServerId(2);

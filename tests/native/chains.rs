@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use replicarium::replication::ProtocolFact;
-use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::world::EventKind;
+use replicarium_engine::replication::ProtocolFact;
+use replicarium_engine::world::EventKind;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 
 const HEAD: &str = "version = 2\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\n";
 

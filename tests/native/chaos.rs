@@ -1,7 +1,8 @@
 //! A session under a schedule of random faults.
 
-use replicarium::session::{Chaos, FaultRate, Scenario, Session};
-use replicarium::sim::Span;
+use replicarium_engine::sim::Span;
+use replicarium_scenario::{Chaos, FaultRate, Scenario};
+use replicarium_session::Session;
 
 const MINUTE: Span = Span::from_millis(60_000);
 

@@ -5,11 +5,13 @@
 
 use std::sync::Arc;
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::durability::{Design, Inputs, Model, Sampler};
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::Command;
+use replicarium_durability::{Design, Inputs, Model, Sampler};
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::Command;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 /// Times are in milliseconds.
 const TICK: u32 = 10;

@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::session::{
-    Audit, AuditSettings, DatabaseFailure, DatabaseSearch, Fault, Harm, Remedies, Remedy, RemedyChange, Scenario,
-    Search, SearchFault, SearchGoal, SearchSettings, Session,
+use replicarium_engine::sim::{Span, ZoneId};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{
+    Audit, AuditSettings, DatabaseFailure, DatabaseSearch, Fault, Harm, Remedies, Remedy, RemedyChange, Search,
+    SearchFault, SearchGoal, SearchSettings,
 };
-use replicarium::sim::{Span, ZoneId};
-use replicarium::systems::{Configuration, System};
+use replicarium_systems::{Configuration, System};
 
 fn opened(design: &str, plan: &str) -> Session {
     let text = format!("version = 2\nuntil = '3 s'\n{plan}\n{design}\n");

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Scenario, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 fn run(scenario: Scenario, seed: u64) -> Session {
     let mut session = Session::new(&Arc::new(scenario), seed);

@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
-use replicarium::check::{LedgerRow, Verdict};
-use replicarium::session::{Audit, AuditSettings, Fault, Fulfilment, Harm, Scenario, Session};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::{Command, OutcomeView, ReadFrom};
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_engine::world::{Command, OutcomeView, ReadFrom};
+use replicarium_scenario::Scenario;
+use replicarium_session::analysis::{Audit, AuditSettings, Fault, Harm};
+use replicarium_session::{Fulfilment, Session};
 
 const HEAD: &str = "version = 2\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\nuntil = \"4 s\"\n";
 const PROTOCOLS: [&str; 2] = ["", "protocol = { name = \"chain\" }"];

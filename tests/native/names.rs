@@ -5,12 +5,12 @@ mod naming;
 
 use std::sync::Arc;
 
-use replicarium::exercise::Exercise;
-use replicarium::report::{AuditReport, ComparisonReport, ConsistencySummary, LedgerReport, MetricsReport, WhyReport};
-use replicarium::session::{
-    Audit, AuditSettings, Causality, Comparison, Contender, Remedies, Scenario, Session, command_from_line,
-};
-use replicarium::sim::{ClientId, Span, ZoneId};
+use replicarium_course::Exercise;
+use replicarium_engine::sim::{ClientId, Span, ZoneId};
+use replicarium_report::{AuditReport, ComparisonReport, ConsistencySummary, LedgerReport, MetricsReport, WhyReport};
+use replicarium_scenario::{Scenario, command_from_line};
+use replicarium_session::Session;
+use replicarium_session::analysis::{Audit, AuditSettings, Causality, Comparison, Contender, Remedies};
 use serde_json::Value;
 
 const CLUSTER: &str = r#"version = 2

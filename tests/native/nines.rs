@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::durability::{Inputs, Model};
-use replicarium::session::{Fulfilment, Scenario, Session};
+use replicarium_durability::{Inputs, Model};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 
 fn run(text: &str) -> Session {
     let scenario = Arc::new(Scenario::parse("a.toml", text).unwrap_or_else(|error| panic!("{error}\n{text}")));

@@ -2,12 +2,15 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::replication::primary_replica::{SettingChange, WhenShort};
-use replicarium::replication::{AckWhen, Acks, ControlChange, Detector, Failover, Policy, PolicyChange};
-use replicarium::session::{Chaos, FaultRate, Scenario, Session, command_from_line, command_from_text};
-use replicarium::sim::{ClientId, Content, Purpose, ServerId, Span, Stream, Streams};
-use replicarium::world::{Command, CommandError, EventKind, Placement, RandomFault, RandomFaultKind, ServerStatus};
+use replicarium_engine::replication::primary_replica::{SettingChange, WhenShort};
+use replicarium_engine::replication::{AckWhen, Acks, ControlChange, Detector, Failover, Policy, PolicyChange};
+use replicarium_engine::sim::{ClientId, Content, Purpose, ServerId, Span, Stream, Streams};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{
+    Command, CommandError, EventKind, Placement, RandomFault, RandomFaultKind, ServerStatus,
+};
+use replicarium_scenario::{Chaos, FaultRate, Scenario, command_from_line, command_from_text};
+use replicarium_session::Session;
 
 const TEXT: &str = r#"
 version = 1
@@ -211,15 +214,17 @@ fn no_guarantee_breaks_under_policy_changes_and_random_faults() {
         let mut passed = Span::ZERO;
         while passed < Span::from_millis(6_000) {
             passed = passed + Span::from_millis(20 + stream.below(500));
-            while let Some(fault) = faults.next_if(|fault| fault.at.since(replicarium::sim::Time::ZERO) <= passed) {
-                session.advance(start + fault.at.since(replicarium::sim::Time::ZERO));
+            while let Some(fault) =
+                faults.next_if(|fault| fault.at.since(replicarium_engine::sim::Time::ZERO) <= passed)
+            {
+                session.advance(start + fault.at.since(replicarium_engine::sim::Time::ZERO));
                 drop(session.apply(fault.command));
             }
             session.advance(start + passed);
             drop(session.apply(set(rule(&mut stream))));
         }
         for fault in faults {
-            session.advance(start + fault.at.since(replicarium::sim::Time::ZERO));
+            session.advance(start + fault.at.since(replicarium_engine::sim::Time::ZERO));
             drop(session.apply(fault.command));
         }
         assert_eq!(session.violations(), [], "seed {seed}");

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use replicarium::replication::{ControlChange, PolicyChange};
-use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::sim::{NodeId, ServerId, Span};
-use replicarium::world::{Command, EventKind, MessageKind};
+use replicarium_engine::replication::{ControlChange, PolicyChange};
+use replicarium_engine::sim::{NodeId, ServerId, Span};
+use replicarium_engine::world::{Command, EventKind, MessageKind};
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 
 const HEAD: &str = "version = 2\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\nuntil = \"6 s\"\n";
 const FILE: &str = "[[files]]\nname = \"a\"\ntext = \"one\"\n";

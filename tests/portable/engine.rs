@@ -1,12 +1,13 @@
 //! The engine through its public interface. The same tests run natively, in Node and in Chrome.
 
-use replicarium::check::Verdict;
-use replicarium::replication::Version;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, CoordinatorId, NodeId, OperationId, ServerId, Span};
-use replicarium::world::{
+use replicarium_engine::replication::Version;
+use replicarium_engine::sim::{Content, CoordinatorId, NodeId, OperationId, ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{
     Command, Importance, OperationKind, OperationView, OutcomeView, Placement, ReadFrom, Role, View,
 };
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 const COORDINATOR: NodeId = NodeId::Coordinator(CoordinatorId(1));
@@ -283,7 +284,7 @@ fn the_engine_version_changes_with_the_golden_traces() {
     let digest = blake3::hash(traces.join("\n").as_bytes()).to_hex();
     let suffix = format!("+{}", &digest[..8]);
     assert_eq!(
-        replicarium::session::ENGINE_VERSION,
+        replicarium_session::ENGINE_VERSION,
         format!("{}{suffix}", env!("CARGO_PKG_VERSION")),
         "the golden traces changed: end ENGINE_VERSION with {suffix:?} in crates/session/src/session/recording.rs"
     );

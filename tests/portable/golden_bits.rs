@@ -1,9 +1,9 @@
 //! Results that depend on floats or hashes are bit-identical natively, in Node and in Chrome.
 
-use replicarium::client::{Arrivals, Generator, Planned, Popularity, Size, Workload, content_bytes};
-use replicarium::durability::{Goal, Inputs, Model, Sampler};
-use replicarium::replication::{HeartbeatHistory, Ring, RingSettings};
-use replicarium::sim::{ClientId, ServerId, Span, Streams, Time, ZoneId};
+use replicarium_durability::{Goal, Inputs, Model, Sampler};
+use replicarium_engine::client::{Arrivals, Generator, Planned, Popularity, Size, Workload, content_bytes};
+use replicarium_engine::replication::{HeartbeatHistory, Ring, RingSettings};
+use replicarium_engine::sim::{ClientId, ServerId, Span, Streams, Time, ZoneId};
 use serde::Serialize;
 use wasm_bindgen_test::wasm_bindgen_test;
 

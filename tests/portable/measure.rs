@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use replicarium::check::CopiesAt;
-use replicarium::client::{Arrivals, ClientSettings, ReadTarget, Workload, workload_file_name};
-use replicarium::replication::primary_replica::Settings;
-use replicarium::replication::{Acks, ControlPolicy, Failover, Policy};
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, CoordinatorId, Latency, NetworkSettings, NodeId, ServerId, Span};
-use replicarium::world::{
+use replicarium_engine::check::CopiesAt;
+use replicarium_engine::client::{Arrivals, ClientSettings, ReadTarget, Workload, workload_file_name};
+use replicarium_engine::replication::primary_replica::Settings;
+use replicarium_engine::replication::{Acks, ControlPolicy, Failover, Policy};
+use replicarium_engine::sim::{Content, CoordinatorId, Latency, NetworkSettings, NodeId, ServerId, Span};
+use replicarium_engine::world::{
     Command, Direction, DiskSettings, EventKind, MessageKind, Placement, ReadFrom, WorldSettings,
 };
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 const S1: ServerId = ServerId(1);
@@ -358,8 +359,8 @@ fn seeking_preserves_metrics_and_violations() {
 #[cfg(not(target_arch = "wasm32"))]
 #[test]
 fn metrics_and_invariants_serialize_to_json() {
-    use replicarium::check::Invariant;
-    use replicarium::sim::Time;
+    use replicarium_engine::check::Invariant;
+    use replicarium_engine::sim::Time;
 
     let mut session = session(settings());
     write(&mut session);

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Scenario, Search, SearchFault, SearchGoal, SearchSettings, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Search, SearchFault, SearchGoal, SearchSettings};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -1,7 +1,7 @@
 //! Ack levels, deferred syncs and crashes of the process under random faults: whatever is still promised holds.
 
-use replicarium::sim::{ServerId, Stream};
-use replicarium::world::Command;
+use replicarium_engine::sim::{ServerId, Stream};
+use replicarium_engine::world::Command;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::leaderless::TRANSIENT_FAULTS;

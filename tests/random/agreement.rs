@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{
-    Audit, AuditFindings, AuditSettings, DatabaseFailure, DatabaseRow, DatabaseSearch, Fault, Harm, Scenario,
-    SearchFault, SearchGoal, SearchSettings, Session,
+use replicarium_engine::sim::{Purpose, Stream, Streams};
+use replicarium_engine::world::{Command, Role};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{
+    Audit, AuditFindings, AuditSettings, DatabaseFailure, DatabaseRow, DatabaseSearch, Fault, Harm, SearchFault,
+    SearchGoal, SearchSettings,
 };
-use replicarium::sim::{Purpose, Stream, Streams};
-use replicarium::systems::{Configuration, System};
-use replicarium::world::{Command, Role};
+use replicarium_systems::{Configuration, System};
 
 use crate::depth;
 use crate::options::pick;

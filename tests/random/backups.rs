@@ -5,10 +5,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use replicarium::check::Claim;
-use replicarium::session::{Scenario, Session, command_from_line};
-use replicarium::sim::{ClientId, Purpose, Span, Stream, Streams};
-use replicarium::world::{Command, EventKind, OutcomeView};
+use replicarium_engine::check::Claim;
+use replicarium_engine::sim::{ClientId, Purpose, Span, Stream, Streams};
+use replicarium_engine::world::{Command, EventKind, OutcomeView};
+use replicarium_scenario::{Scenario, command_from_line};
+use replicarium_session::Session;
 
 use crate::seeds::number_from_environment;
 

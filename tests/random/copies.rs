@@ -1,10 +1,10 @@
 //! The number of copies changes under random faults. In the end each file has as many as were last asked for.
 
-use replicarium::check::Oracle as _;
-use replicarium::client::Outcome;
-use replicarium::session::Session;
-use replicarium::sim::{Content, FileId, ServerId, Stream};
-use replicarium::world::{Command, CopyCount, EventKind, OperationKind, Placement};
+use replicarium_engine::check::Oracle as _;
+use replicarium_engine::client::Outcome;
+use replicarium_engine::sim::{Content, FileId, ServerId, Stream};
+use replicarium_engine::world::{Command, CopyCount, EventKind, OperationKind, Placement};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::depth::count;
@@ -148,7 +148,7 @@ fn under_failover_rules() {
 #[cfg(feature = "mutations")]
 #[test]
 fn dropping_a_copy_before_its_replacement_exists_is_caught() {
-    use replicarium::replication::mutation::Mutation;
+    use replicarium_engine::replication::mutation::Mutation;
 
     use super::mutations::violation;
     use super::options::Options;

@@ -7,12 +7,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use replicarium::Cluster;
-use replicarium::check::{LedgerRow, Oracle as _, Verdict};
 use replicarium::cluster::Builder;
-use replicarium::replication::{ControlPolicy, Keeps, Policy, PolicyRemedy, Property, ProtocolKind, WriteOrder};
-use replicarium::session::{Counterexample, Scenario, Search, SearchGoal, SearchResult, SearchSettings, Session};
-use replicarium::systems::System;
-use replicarium::world::EventKind;
+use replicarium_engine::check::Oracle as _;
+use replicarium_engine::replication::{ControlPolicy, Keeps, Policy, PolicyRemedy, Property, ProtocolKind, WriteOrder};
+use replicarium_engine::world::EventKind;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Counterexample, Search, SearchGoal, SearchResult, SearchSettings};
+use replicarium_systems::System;
 
 use crate::seeds::number_from_environment;
 use crate::{depth, parallel};

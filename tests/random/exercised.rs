@@ -1,7 +1,7 @@
 //! Counts how often each safety rule affects a run. A rule that never does is untested, unless it has a state machine
 //! test.
 
-use replicarium::replication::mutation::{Mutation, times_decided};
+use replicarium_engine::replication::mutation::{Mutation, times_decided};
 
 use super::mutations::{BY_A_VERDICT_TEST, BY_THE_STATE_MACHINE};
 use super::options::{Family, Options};

@@ -1,6 +1,6 @@
 //! Regression seeds: runs that once failed, each for a different reason.
 
-use replicarium::replication::mutation::Mutation;
+use replicarium_engine::replication::mutation::Mutation;
 
 use super::options::Family;
 

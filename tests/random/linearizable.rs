@@ -1,7 +1,7 @@
 //! Checks that every protocol provides the consistency that its contract promises.
 
-use replicarium::consistency::{Answer, Level};
-use replicarium::session::Session;
+use replicarium_consistency::{Answer, Level};
+use replicarium_session::Session;
 
 use super::model::{Failure, failure};
 
@@ -17,7 +17,7 @@ pub fn check(session: &Session) -> Result<(), Failure> {
 #[cfg(feature = "mutations")]
 #[test]
 fn the_judge_catches_a_chain_that_answers_from_a_dirty_copy() {
-    use replicarium::replication::mutation::{Mutation, break_on_purpose};
+    use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
 
     use super::options::{Family, Options};
 

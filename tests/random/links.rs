@@ -1,8 +1,9 @@
 //! The link of a random run replays to the same trace.
 
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, CoordinatorId, NodeId, Purpose, ServerId, Span, Stream, Streams};
-use replicarium::world::{Command, Placement, View};
+use replicarium_engine::sim::{Content, CoordinatorId, NodeId, Purpose, ServerId, Span, Stream, Streams};
+use replicarium_engine::world::{Command, Placement, View};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 use super::options::pick;
 

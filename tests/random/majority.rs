@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use replicarium::replication::{Acks, Failover};
-use replicarium::sim::{Content, Purpose, ServerId, Span, Streams};
-use replicarium::world::{Command, OutcomeView, Placement, ServerStatus, View};
+use replicarium_engine::replication::{Acks, Failover};
+use replicarium_engine::sim::{Content, Purpose, ServerId, Span, Streams};
+use replicarium_engine::world::{Command, OutcomeView, Placement, ServerStatus, View};
 
 use super::model::Failure;
 use super::options::Family;

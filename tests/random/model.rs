@@ -5,11 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::client::ReadTarget;
-use replicarium::replication::{Acks, Epoch, ProtocolKind, Version};
-use replicarium::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId};
-use replicarium::world::{Event, EventKind, MAIN_GROUP, OperationKind, OutcomeView, Role, ServerStatus, View};
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::replication::{Acks, Epoch, ProtocolKind, Version};
+use replicarium_engine::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, OperationKind, OutcomeView, Role, ServerStatus, View};
 
 use super::options::{Family, Options};
 
@@ -610,8 +611,9 @@ impl Model {
 /// Whether every server is up and in sync and every group has its primary.
 pub fn is_healthy(view: &View) -> bool {
     let all_up = view.servers.iter().all(|server| server.status == ServerStatus::Up && !server.suspected);
-    let settled =
-        |group: &replicarium::world::GroupView| group.primary.is_some() && group.joining.is_empty() && !group.electing;
+    let settled = |group: &replicarium_engine::world::GroupView| {
+        group.primary.is_some() && group.joining.is_empty() && !group.electing
+    };
     let one_primary = view.servers.iter().filter(|server| server.role == Role::Primary).count() == 1;
     let everyone = view.coordinator.in_sync.len() == view.servers.len();
     all_up && one_primary && everyone && view.coordinator.groups.iter().all(settled)

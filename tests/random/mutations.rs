@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use replicarium::replication::mutation::{Mutation, break_on_purpose};
+use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
 
 use super::directed;
 use super::failed::FAILED;

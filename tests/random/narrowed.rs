@@ -1,11 +1,11 @@
 //! Families that focus on safety rules which other runs rarely exercise.
 
-use replicarium::client::ReadTarget;
-use replicarium::replication::primary_replica::WhenShort;
-use replicarium::replication::{Acks, ProtocolKind};
-use replicarium::session::{Chaos, FaultRate};
-use replicarium::sim::{Purpose, Span, Streams};
-use replicarium::world::Placement;
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::replication::primary_replica::WhenShort;
+use replicarium_engine::replication::{Acks, ProtocolKind};
+use replicarium_engine::sim::{Purpose, Span, Streams};
+use replicarium_engine::world::Placement;
+use replicarium_scenario::{Chaos, FaultRate};
 
 use super::options::{Family, Options, Targeted, milliseconds, pick};
 
@@ -44,7 +44,7 @@ fn chains(options: &mut Options) {
     policy.files = ProtocolKind::Chain(());
     policy.chain.in_flight = pick(&mut stream, &[1, 2, 4, 16]);
     policy.chain.apportioned_reads = stream.below(2) == 0;
-    policy.primary_replica = replicarium::replication::primary_replica::Settings::default();
+    policy.primary_replica = replicarium_engine::replication::primary_replica::Settings::default();
 }
 
 /// Only cuts and coordinator crashes, with long leases and frequent reads.
@@ -73,7 +73,7 @@ fn leases(options: &mut Options) {
 fn voters(options: &mut Options) {
     let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 9, 0));
     if options.settings.servers.len() < 3 {
-        options.settings.servers = replicarium::world::WorldSettings::with_servers(3).servers;
+        options.settings.servers = replicarium_engine::world::WorldSettings::with_servers(3).servers;
     }
     options.placement = Placement::EveryServer;
     let replicas = options.settings.servers.len() - 1;

@@ -1,11 +1,11 @@
 //! The options of a random run: cluster, policy, clients and faults, all drawn from one seed.
 
-use replicarium::client::{Arrivals, ClientSettings, Popularity, ReadTarget, Size, Workload};
-use replicarium::replication::primary_replica::WhenShort;
-use replicarium::replication::{AckTerms, AckWhen, Acks, Detector, Failover, Policy, RingSettings};
-use replicarium::session::{Chaos, FaultRate, Scenario};
-use replicarium::sim::{Content, Purpose, Span, Stream, Streams, ZoneId};
-use replicarium::world::{DiskSettings, Placement, WorldSettings};
+use replicarium_engine::client::{Arrivals, ClientSettings, Popularity, ReadTarget, Size, Workload};
+use replicarium_engine::replication::primary_replica::WhenShort;
+use replicarium_engine::replication::{AckTerms, AckWhen, Acks, Detector, Failover, Policy, RingSettings};
+use replicarium_engine::sim::{Content, Purpose, Span, Stream, Streams, ZoneId};
+use replicarium_engine::world::{DiskSettings, Placement, WorldSettings};
+use replicarium_scenario::{Chaos, FaultRate, Scenario};
 
 use super::narrowed::narrowed;
 use super::timers::{Scale, with_drawn_timers};

@@ -1,7 +1,7 @@
 //! The speed of a scripted run: one factor scales all its timers, faults and operations.
 
-use replicarium::session::{RUN_LIMIT, exact_span};
-use replicarium::sim::{Purpose, Span, Streams};
+use replicarium_engine::sim::{Purpose, Span, Streams};
+use replicarium_scenario::{RUN_LIMIT, exact_span};
 
 /// The longest scripted run at the default pace. The slowest pace stretches it to a scenario's limit of one hour.
 const RUN_MS_LIMIT: u64 = 18_000;

@@ -1,7 +1,7 @@
 //! The policy's guarantees to clients, given the faults injected so far.
 
-use replicarium::replication::{Acks, ReadsAnywhere, ReadsForward};
-use replicarium::world::Command;
+use replicarium_engine::replication::{Acks, ReadsAnywhere, ReadsForward};
+use replicarium_engine::world::Command;
 
 use super::options::{Family, Options};
 use super::registers::{Current, Promised};

@@ -1,10 +1,10 @@
 //! Raft under random faults and operator actions: the invariants and linearizability hold, and the cluster recovers.
 
-use replicarium::check::Verdict;
-use replicarium::consistency::{Answer, Level};
-use replicarium::session::Session;
-use replicarium::sim::{Content, DiskCondition, NodeId, ServerId, Stream};
-use replicarium::world::{Command, EventKind, Placement};
+use replicarium_consistency::{Answer, Level};
+use replicarium_engine::sim::{Content, DiskCondition, NodeId, ServerId, Stream};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, EventKind, Placement};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::depth;

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use replicarium::sim::{Content, OperationId, Time};
+use replicarium_engine::sim::{Content, OperationId, Time};
 
 /// Which reads must see every earlier acknowledged write, even during faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,10 +4,11 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{ClientId, Content, NodeId, ServerId, Span, Stream};
-use replicarium::world::{Command, Direction, EventKind, Placement};
+use replicarium_engine::sim::{ClientId, Content, NodeId, ServerId, Span, Stream};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, Direction, EventKind, Placement};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::depth;
@@ -147,7 +148,7 @@ fn a_repeated_write_that_replaces_an_earlier_sibling_undoes_nothing() {
 #[test]
 #[ignore = "slow"]
 fn the_runs_notice_a_missing_rule() {
-    use replicarium::replication::mutation::{Mutation, break_on_purpose};
+    use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
 
     use super::trial::{Draw as _, Trial as _};
 

@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium::session::{PLAN_LIMIT, Session, TimedCommand};
-use replicarium::sim::{
+use replicarium_engine::sim::{
     Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, OperationId, Purpose, ServerId, Span, Stream, Streams,
     Time, ZoneId,
 };
-use replicarium::world::{
+use replicarium_engine::world::{
     Command, Direction, Importance, OperationKind, OutcomeView, Placement, ReadFrom, Role, ServerStatus, View,
 };
+use replicarium_scenario::{PLAN_LIMIT, TimedCommand};
+use replicarium_session::Session;
 
 use super::model::{Failure, Model, failure, is_healthy};
 use super::options::{FIRST_CONTENT, Operator, Options, PHASE_ONE, pick};

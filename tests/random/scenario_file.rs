@@ -2,11 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use replicarium::client::ClientSettings;
-use replicarium::session::{RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, Session, TimedCommand, command_text};
-use replicarium::sim::{Span, Time};
-use replicarium::world::{Placement, WorldSettings};
-use replicarium_scenario::{exact_span, toml_string, values};
+use replicarium_engine::client::ClientSettings;
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{Placement, WorldSettings};
+use replicarium_scenario::{
+    RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, TimedCommand, command_text, exact_span, toml_string, values,
+};
+use replicarium_session::Session;
 
 use super::model::Failure;
 use super::run::story;

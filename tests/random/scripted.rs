@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Violation;
-use replicarium::session::{Scenario, Session, TimedCommand};
-use replicarium::sim::{DiskCondition, OperationId, Purpose, Span, Stream, Streams, Time};
-use replicarium::world::{Command, FileRequest, ServerStatus};
+use replicarium_engine::check::Violation;
+use replicarium_engine::sim::{DiskCondition, OperationId, Purpose, Span, Stream, Streams, Time};
+use replicarium_engine::world::{Command, FileRequest, ServerStatus};
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::Session;
 
 use super::model::{Failure, failure};
 use super::pace::Pace;

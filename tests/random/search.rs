@@ -2,8 +2,10 @@
 
 use std::sync::Arc;
 
-use replicarium::session::SearchGoal::{Divergence, Invariant, Linearizability, LostWrite, Outage};
-use replicarium::session::{Scenario, Search, SearchGoal, SearchSettings, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::SearchGoal::{Divergence, Invariant, Linearizability, LostWrite, Outage};
+use replicarium_session::analysis::{Search, SearchGoal, SearchSettings};
 
 use crate::depth;
 use crate::seeds::number_from_environment;

@@ -6,7 +6,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant, SystemTime};
 
-use replicarium::session::Session;
+use replicarium_session::Session;
 
 use super::observer::Observer;
 use super::options::Family;

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::check::CopyHealth;
-use replicarium::client::Refusal;
-use replicarium::replication::primary_replica::Fact;
-use replicarium::replication::{Failover, ProtocolFact, ReadsAnywhere, Version};
-use replicarium::sim::{Content, DiskCondition, FileId, GroupId, ServerId, Span};
-use replicarium::world::{
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::client::Refusal;
+use replicarium_engine::replication::primary_replica::Fact;
+use replicarium_engine::replication::{Failover, ProtocolFact, ReadsAnywhere, Version};
+use replicarium_engine::sim::{Content, DiskCondition, FileId, GroupId, ServerId, Span};
+use replicarium_engine::world::{
     Command, CopyView, Event, EventKind, GroupView, MAIN_GROUP, OperationView, OutcomeView, Placement, ReadFrom,
     ServerStatus, ServerView, View,
 };

@@ -4,7 +4,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use replicarium::session::{Session, TimedCommand};
+use replicarium_scenario::TimedCommand;
+use replicarium_session::Session;
 
 use super::model::Failure;
 use super::scenario_file;
@@ -73,8 +74,8 @@ impl<T: Trial> Shrunk<T> {
 #[cfg(feature = "mutations")]
 #[test]
 fn a_failure_of_a_scripted_run_is_shrunk_to_a_scenario_that_shows_it() {
-    use replicarium::replication::mutation::{Mutation, break_on_purpose};
-    use replicarium::session::Scenario;
+    use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
+    use replicarium_scenario::Scenario;
 
     use super::leaderless::quorum::CARTS;
     use super::trial::Draw as _;

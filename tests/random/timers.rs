@@ -1,11 +1,11 @@
 //! Half of the runs have a heartbeat interval other than the default, from a millisecond to a minute. Such a run is
 //! drawn like any other and then scaled, so it has as many heartbeats, faults and operations, and costs as much.
 
-use replicarium::replication::primary_replica::WhenShort;
-use replicarium::replication::{Detector, ProtocolKind};
-use replicarium::session::RUN_LIMIT;
-use replicarium::sim::{Latency, Purpose, Span, Streams};
-use replicarium::world::WorldSettings;
+use replicarium_engine::replication::primary_replica::WhenShort;
+use replicarium_engine::replication::{Detector, ProtocolKind};
+use replicarium_engine::sim::{Latency, Purpose, Span, Streams};
+use replicarium_engine::world::WorldSettings;
+use replicarium_scenario::RUN_LIMIT;
 
 use super::failed::is_from_before_drawn_timers;
 use super::options::{Options, pick};

@@ -1,8 +1,9 @@
 //! The interface of all random families, so that each is run, shrunk and saved in the same way.
 
-use replicarium::replication::Acks;
-use replicarium::session::{Scenario, Session, TimedCommand};
-use replicarium::sim::Span;
+use replicarium_engine::replication::Acks;
+use replicarium_engine::sim::Span;
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::Session;
 
 use super::model::Failure;
 use super::options::{Family, Options};

@@ -5,12 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use replicarium::check::{Acknowledged, CopyHealth, LedgerRow, Oracle as _, Verdict};
-use replicarium::client::Outcome;
-use replicarium::replication::{Copy, ReadsAnywhere};
-use replicarium::session::Session;
-use replicarium::sim::{ClientId, Content, LinkQuality, NodeId, OperationId, Time};
-use replicarium::world::{Command, EventKind, ReadFrom, World};
+use replicarium_engine::check::{Acknowledged, CopyHealth, Oracle as _};
+use replicarium_engine::client::Outcome;
+use replicarium_engine::replication::{Copy, ReadsAnywhere};
+use replicarium_engine::sim::{ClientId, Content, LinkQuality, NodeId, OperationId, Time};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_engine::world::{Command, EventKind, ReadFrom, World};
+use replicarium_session::Session;
 
 use super::model::{Failure, failure};
 
@@ -221,8 +222,8 @@ impl Reads {
 mod tests {
     use std::sync::Arc;
 
-    use replicarium::replication::mutation::{Mutation, break_on_purpose};
-    use replicarium::session::Scenario;
+    use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
+    use replicarium_scenario::Scenario;
 
     use super::*;
 
@@ -232,7 +233,7 @@ mod tests {
         let text = format!("{head}files = [{{ name = \"a\", text = \"one\" }}]\n{plan}");
         let scenario = Scenario::parse("verdicts.toml", &text).unwrap_or_else(|error| panic!("{error}"));
         let mut session = Session::new(&Arc::new(scenario), 1);
-        session.advance(session.start() + replicarium::sim::Span::from_millis(3_000));
+        session.advance(session.start() + replicarium_engine::sim::Span::from_millis(3_000));
         [None, Some(mutation)].map(|mutation| {
             break_on_purpose(mutation);
             let violation = check(&session).err().map(|failure| failure.detail);

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Fulfilment, Scenario, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 use student::{Broken, STORIES};
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -11,8 +11,9 @@ mod tests;
 use core::ops::Range;
 use std::sync::Arc;
 
-use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::sim::{Span, Time};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 
 pub use report::Broken;
 

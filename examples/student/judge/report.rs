@@ -2,10 +2,11 @@
 
 use core::fmt::{self, Write as _};
 
-use replicarium::check::Invariant;
-use replicarium::session::{Scenario, Session, TimedCommand, command_text, exact_span};
-use replicarium::sim::Time;
-use replicarium::world::Importance;
+use replicarium_engine::check::Invariant;
+use replicarium_engine::sim::Time;
+use replicarium_engine::world::Importance;
+use replicarium_scenario::{Scenario, TimedCommand, command_text, exact_span};
+use replicarium_session::Session;
 use toml_edit::{DocumentMut, value};
 
 use super::{Fault, run_until_broken};

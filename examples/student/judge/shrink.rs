@@ -1,7 +1,8 @@
 //! Shrinks a failing run: removes faults as long as the same check still fails.
 
-use replicarium::session::{Scenario, Session, TimedCommand};
-use replicarium::sim::{Span, Time};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::Session;
 
 use super::{Broken, Fault, run_until_broken};
 

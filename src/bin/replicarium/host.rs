@@ -10,8 +10,8 @@ use anyhow::{Context as _, Result, anyhow};
 use indicatif::{ParallelProgressIterator as _, ProgressBar};
 use rayon::ThreadPoolBuilder;
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
-use replicarium::exercise::{BUILT_IN, EARLIER_REVISIONS, WORKSHOP};
 use replicarium_classroom::{FileKind, Host, Metadata};
+use replicarium_course::{BUILT_IN, EARLIER_REVISIONS, WORKSHOP};
 
 use crate::{progress, signals};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use replicarium::exercise::text_of;
-use replicarium::session::Scenario;
+use replicarium_course::text_of;
+use replicarium_scenario::Scenario;
 
 use super::{pages, read, root};
 

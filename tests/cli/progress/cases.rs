@@ -1,7 +1,7 @@
 //! Single stories of tabs, revisions and student IDs.
 
-use replicarium::exercise::Exercise;
-use replicarium::exercise::progress::{Assigned, Draft, Learner, StoredProgress};
+use replicarium_course::Exercise;
+use replicarium_course::progress::{Assigned, Draft, Learner, StoredProgress};
 
 use super::tab::{KEY, Tab, course, exercise, folder_of, gradebook, read, student};
 use crate::replicarium;

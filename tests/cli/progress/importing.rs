@@ -1,6 +1,6 @@
 //! *Import* inside a learning platform, which must not replace a first answer.
 
-use replicarium::exercise::progress::{Draft, Shortening};
+use replicarium_course::progress::{Draft, Shortening};
 
 use super::tab::{Tab, exercise, read};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
-use replicarium::exercise::Exercise;
-use replicarium::exercise::progress::{Assigned, Learner, Progress, Score, Shortening, Timestamp};
+use replicarium_course::Exercise;
+use replicarium_course::progress::{Assigned, Learner, Progress, Score, Shortening, Timestamp};
 
 use super::tab::{IDS, KEY, LAST_REVISION, POINTS, Tab, exercise, gradebook, read, student};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use replicarium::exercise::progress::{Draft, Learner, Progress, Step};
-use replicarium::exercise::{BUILT_IN, CourseSubmission, Exercise, Submission, grade};
+use replicarium_course::progress::{Draft, Learner, Progress, Step};
+use replicarium_course::{BUILT_IN, CourseSubmission, Exercise, Submission, grade};
 
 use super::tab::{Tab, read};
 use crate::class::file;

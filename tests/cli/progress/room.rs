@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use fastrand::Rng;
-use replicarium::exercise::progress::{Assigned, Learner, Shortening};
-use replicarium::exercise::{BUILT_IN, Course, Kind};
+use replicarium_course::progress::{Assigned, Learner, Shortening};
+use replicarium_course::{BUILT_IN, Course, Kind};
 
 use super::tab::read;
 

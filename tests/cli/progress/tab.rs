@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use replicarium::exercise::progress::{Draft, Learner, Progress, Standing, StoredProgress, Timestamp};
-use replicarium::exercise::{Exercise, Grade, Submission, grade};
+use replicarium_course::progress::{Draft, Learner, Progress, Standing, StoredProgress, Timestamp};
+use replicarium_course::{Exercise, Grade, Submission, grade};
 
 use crate::class::folder;
 use crate::replicarium;

@@ -1,11 +1,11 @@
 //! The audit's findings about services, clients with cut links, and very long timeouts.
 
-use replicarium::client::ClientSettings;
-use replicarium::replication::service::ServiceMode;
-use replicarium::replication::{ControlPolicy, Detector, Policy, ProtocolKind};
-use replicarium::session::{AuditSettings, Fault, Harm};
-use replicarium::sim::{ClientId, CoordinatorId, NodeId, ServerId, Span};
-use replicarium::world::{Command, Placement, ServiceSettings, WorldSettings};
+use replicarium_engine::client::ClientSettings;
+use replicarium_engine::replication::service::ServiceMode;
+use replicarium_engine::replication::{ControlPolicy, Detector, Policy, ProtocolKind};
+use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Span};
+use replicarium_engine::world::{Command, Placement, ServiceSettings, WorldSettings};
+use replicarium_session::analysis::{AuditSettings, Fault, Harm};
 
 use super::{COORDINATOR, S1, S2, audited, crash, harmed, kill, pairs, sentences, session_with, singles};
 

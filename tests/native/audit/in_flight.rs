@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::session::{Audit, AuditFindings, AuditSettings, Fault, Finding, Harm, Scenario, Session};
-use replicarium::sim::{CoordinatorId, DiskCondition, NodeId, Span, ZoneId};
-use replicarium::world::Command;
+use replicarium_engine::sim::{CoordinatorId, DiskCondition, NodeId, Span, ZoneId};
+use replicarium_engine::world::Command;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Fault, Finding, Harm};
 
 use super::{S1, S2, S3, crash, kill, opened, run, sentences, singles};
 

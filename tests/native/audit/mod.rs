@@ -7,11 +7,13 @@ mod summary;
 
 use std::sync::Arc;
 
-use replicarium::replication::primary_replica::Settings;
-use replicarium::replication::{AckWhen, Acks, Failover, Policy, Version};
-use replicarium::session::{Audit, AuditFindings, AuditSettings, Fault, Finding, Harm, Scenario, Session};
-use replicarium::sim::{Content, CoordinatorId, DiskCondition, NodeId, ServerId, Span, ZoneId};
-use replicarium::world::{Command, Placement, WorldSettings};
+use replicarium_engine::replication::primary_replica::Settings;
+use replicarium_engine::replication::{AckWhen, Acks, Failover, Policy, Version};
+use replicarium_engine::sim::{Content, CoordinatorId, DiskCondition, NodeId, ServerId, Span, ZoneId};
+use replicarium_engine::world::{Command, Placement, WorldSettings};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Fault, Finding, Harm};
 
 const COORDINATOR: CoordinatorId = CoordinatorId(1);
 const S1: ServerId = ServerId(1);

@@ -1,8 +1,9 @@
 //! The audit of several primaries, where each client has its own site and each file may have its own home.
 
-use replicarium::check::Verdict;
-use replicarium::session::{Fault, Harm, Session};
-use replicarium::sim::{ClientId, ServerId};
+use replicarium_engine::sim::{ClientId, ServerId};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Fault, Harm};
 
 use super::in_flight::{SINGLES, cluster, replayed};
 use super::{S1, S2, S3, crash, kill, run, singles, write};

@@ -1,8 +1,8 @@
 //! The audit's answer, and when no fault counts as survived.
 
-use replicarium::session::{Audit, Fault, Harm};
-use replicarium::sim::ClientId;
-use replicarium::world::Command;
+use replicarium_engine::sim::ClientId;
+use replicarium_engine::world::Command;
+use replicarium_session::analysis::{Audit, Fault, Harm};
 
 use super::in_flight::{SINGLES, cluster};
 use super::{S1, opened, run, singles};

@@ -1,6 +1,6 @@
 //! A protocol is named in its own folder and in the registry, and nowhere else.
 
-use replicarium::replication::Policy;
+use replicarium_engine::replication::Policy;
 
 use super::arrows::uses;
 use super::source::Source;

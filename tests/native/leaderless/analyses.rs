@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Audit, AuditSettings, Comparison, Contender, Harm, Measure, Remedies, Scenario, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Audit, AuditSettings, Comparison, Contender, Harm, Measure, Remedies};
 
 use super::{built_in, played, row};
 

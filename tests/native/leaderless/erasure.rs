@@ -1,10 +1,11 @@
 //! Erasure coding.
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::client::content_bytes;
-use replicarium::session::Session;
-use replicarium::sim::{ClientId, Content, ServerId, Span};
-use replicarium::world::{Command, FileRequest, OutcomeView, Placement, ReadFrom};
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::client::content_bytes;
+use replicarium_engine::sim::{ClientId, Content, ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, FileRequest, OutcomeView, Placement, ReadFrom};
+use replicarium_session::Session;
 
 use super::{FILE, played, row};
 

@@ -7,9 +7,10 @@ mod quorum_levels;
 
 use std::sync::Arc;
 
-use replicarium::check::LedgerRow;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::Span;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::LedgerRow;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 const FILE: &str = "notes.txt";
 

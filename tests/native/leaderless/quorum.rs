@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::consistency::{Answer, Level};
-use replicarium::session::{Scenario, Session, command_from_text, command_text};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::{Command, EventKind};
+use replicarium_consistency::{Answer, Level};
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, EventKind};
+use replicarium_scenario::{Scenario, command_from_text, command_text};
+use replicarium_session::Session;
 
 use super::{FILE, played, row};
 
@@ -15,7 +17,7 @@ const READ: &str = "read = { file = \"notes.txt\", via = \"S1\" }";
 
 fn last_siblings(session: &Session) -> Vec<String> {
     let read = session.view().operations.pop().expect("there was a read").id;
-    let text = |copy: replicarium::replication::Copy| String::from_utf8(copy.content?.into()).ok();
+    let text = |copy: replicarium_engine::replication::Copy| String::from_utf8(copy.content?.into()).ok();
     session.siblings(read).into_iter().filter_map(text).collect()
 }
 
@@ -107,7 +109,7 @@ fn anti_entropy_sends_only_the_file_that_differs() {
         (700, "restart = \"S3\""),
     ]);
     let session = played(3, "name = \"quorum\"\nhandoff_every = \"never\"\n[cluster.ring]\nshards = 1", &plan, 3_000);
-    let repaired = |event: replicarium::world::Event| match event.kind {
+    let repaired = |event: replicarium_engine::world::Event| match event.kind {
         EventKind::MessageSent { cargo, .. } if event.at > session.start() + Span::from_millis(700) => cargo.file,
         _ => None,
     };

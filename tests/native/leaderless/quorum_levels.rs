@@ -1,8 +1,9 @@
 //! R and W of single clients and operations.
 
-use replicarium::check::Verdict;
-use replicarium::session::{Scenario, Session};
-use replicarium::world::EventKind;
+use replicarium_engine::world::EventKind;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 use super::{played, row, text};
 

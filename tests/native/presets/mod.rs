@@ -10,8 +10,9 @@ mod simulated;
 
 use std::sync::Arc;
 
-use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::world::Command;
+use replicarium_engine::world::Command;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 
 fn scenario(text: &str) -> Scenario {
     Scenario::parse("test.toml", &format!("version = 2\n{text}")).unwrap_or_else(|error| panic!("{error}\n{text}"))

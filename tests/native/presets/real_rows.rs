@@ -1,8 +1,8 @@
 //! Holds the rows of `replicarium database` to the outcomes that real servers gave.
 
 use database_cases::{Asked, Lost, RowOutcome, Rows, Settings, Setup, Status, Writes};
-use replicarium::session::{DataLoss, DatabaseRow, DatabaseSearch, WriteOutage};
-use replicarium::systems::{Configuration, System, read_files};
+use replicarium_session::analysis::{DataLoss, DatabaseRow, DatabaseSearch, WriteOutage};
+use replicarium_systems::{Configuration, System, read_files};
 
 /// The setups whose remedies are run too.
 const BASES: [&str; 3] = ["defaults", "arbiter", "flushed"];

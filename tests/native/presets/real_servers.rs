@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use database_cases::{Case, Recording};
-use replicarium::systems::System;
+use replicarium_systems::System;
 
 use super::simulated;
 

@@ -1,8 +1,9 @@
 //! The section `[system]` of a scenario.
 
-use replicarium::exercise::Exercise;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::Span;
+use replicarium_course::Exercise;
+use replicarium_engine::sim::Span;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 use super::{played, scenario};
 

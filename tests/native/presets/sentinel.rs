@@ -1,8 +1,8 @@
 //! Redis fails over only if a quorum of the Sentinels misses the master, and a majority of them can act.
 
-use replicarium::session::Session;
-use replicarium::systems::{Configuration, System};
-use replicarium::world::EventKind;
+use replicarium_engine::world::EventKind;
+use replicarium_session::Session;
+use replicarium_systems::{Configuration, System};
 
 use super::{played, scenario};
 

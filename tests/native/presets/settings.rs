@@ -1,6 +1,6 @@
 //! Every setting has the effect that its mark claims, and every value gives a scenario or an error of its own.
 
-use replicarium::systems::{Configuration, Kind, Preset, Support, System};
+use replicarium_systems::{Configuration, Kind, Preset, Support, System};
 
 use super::{played, scenario};
 

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use database_cases::{Action, Answer, Case, Condition, Node, Outcome, Step};
-use replicarium::check::{Checker, Oracle as _};
-use replicarium::client::{Outcome as Reply, Refusal};
-use replicarium::replication::{AckWhen, OperationOptions};
-use replicarium::sim::{ClientId, Content, CoordinatorId, NodeId, OperationId, ServerId, Span};
-use replicarium::systems::{Configuration, System};
-use replicarium::world::{Command, FileRequest, Placement, ReadFrom, Role, ServerStatus, ServerView, World};
+use replicarium_engine::check::{Checker, Oracle as _};
+use replicarium_engine::client::{Outcome as Reply, Refusal};
+use replicarium_engine::replication::{AckWhen, OperationOptions};
+use replicarium_engine::sim::{ClientId, Content, CoordinatorId, NodeId, OperationId, ServerId, Span};
+use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, Role, ServerStatus, ServerView, World};
+use replicarium_systems::{Configuration, System};
 
 use super::scenario;
 

@@ -1,10 +1,12 @@
 //! The audit, *why*, compare and the metrics work without a coordinator.
 
-use replicarium::session::{
-    Audit, AuditSettings, Comparison, Contender, Fault, Finding, Harm, Remedies, Scenario, Session, Side, Trouble,
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::OperationKind;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{
+    Audit, AuditSettings, Comparison, Contender, Fault, Finding, Harm, Remedies, Side, Trouble,
 };
-use replicarium::sim::Span;
-use replicarium::world::OperationKind;
 
 use super::{SCRIPTED, cluster, play, played, scenario};
 

@@ -1,10 +1,11 @@
 //! Raft's features, one at a time.
 
-use replicarium::check::Verdict;
-use replicarium::replication::{ConsensusRole, Epoch, Version};
-use replicarium::session::{Session, command_from_line, command_text};
-use replicarium::sim::{ClientId, ServerId, Span};
-use replicarium::world::{Command, CommandError, EventKind, MessageKind};
+use replicarium_engine::replication::{ConsensusRole, Epoch, Version};
+use replicarium_engine::sim::{ClientId, ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, CommandError, EventKind, MessageKind};
+use replicarium_scenario::{command_from_line, command_text};
+use replicarium_session::Session;
 
 use super::{SCRIPTED, assert_said, cluster, leader, play, played, scenario, view};
 

@@ -7,10 +7,11 @@ mod switches;
 
 use std::sync::Arc;
 
-use replicarium::check::Invariant;
-use replicarium::session::{Scenario, Session, command_from_line};
-use replicarium::sim::{ClientId, ServerId, Span};
-use replicarium::world::ConsensusView;
+use replicarium_engine::check::Invariant;
+use replicarium_engine::sim::{ClientId, ServerId, Span};
+use replicarium_engine::world::ConsensusView;
+use replicarium_scenario::{Scenario, command_from_line};
+use replicarium_session::Session;
 
 /// With these settings only a forced timeout starts an election.
 const SCRIPTED: &str =

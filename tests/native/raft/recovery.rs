@@ -1,8 +1,8 @@
 //! What Raft can't recover from by itself: a lost majority, and a leader whose disk has stalled.
 
-use replicarium::check::Verdict;
-use replicarium::session::Session;
-use replicarium::world::OutcomeView;
+use replicarium_engine::world::OutcomeView;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_session::Session;
 
 use super::{assert_said, leader, play, played, view};
 

@@ -2,10 +2,13 @@
 
 use std::sync::Arc;
 
-use replicarium::check::{Invariant, Verdict};
-use replicarium::consistency::{Answer, Level};
-use replicarium::replication::{ControlPolicy, ControlRemedy, Keeps, PolicyRemedy};
-use replicarium::session::{Remedies, RemedyChange, Scenario, Session};
+use replicarium_consistency::{Answer, Level};
+use replicarium_engine::check::Invariant;
+use replicarium_engine::replication::{ControlPolicy, ControlRemedy, Keeps, PolicyRemedy};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Remedies, RemedyChange};
 
 use super::{SCRIPTED, broken, play, played, scenario};
 

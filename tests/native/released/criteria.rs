@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Scenario, Search, SearchFault, SearchGoal, SearchSettings, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Search, SearchFault, SearchGoal, SearchSettings};
 
 /// The number of events is a fingerprint of the schedules, with their waits and their endings.
 #[test]

@@ -1,9 +1,10 @@
 //! Frozen links. They encode enums by position, so reordering the variants of one fails these tests.
 
-use replicarium::replication::{Acks, SyncPolicy};
-use replicarium::session::{Scenario, Session, TimedCommand};
-use replicarium::sim::ServerId;
-use replicarium::world::{Command, Placement};
+use replicarium_engine::replication::{Acks, SyncPolicy};
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::{Command, Placement};
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::Session;
 
 use super::runs::{self, RecordedRun, STEP_MS};
 use super::{
@@ -63,7 +64,7 @@ fn links_of_15777d78_end_the_plan_and_keep_their_revisions() {
     check("15777d78", runs::r15777d78::runs(), |notice| assert_notice_names(notice, ENGINE_OF_15777D78));
     for (slug, revision) in [("at-work", 2), ("github-2018", 2), ("twice", 3)] {
         let session = open(&format!("15777d78/links/{slug}.txt"));
-        assert_eq!(Some(session.scenario()), replicarium::session::Scenario::by_slug(&format!("{slug}@{revision}")));
+        assert_eq!(Some(session.scenario()), replicarium_scenario::Scenario::by_slug(&format!("{slug}@{revision}")));
     }
 }
 

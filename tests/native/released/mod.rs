@@ -12,9 +12,10 @@ mod submissions;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use replicarium::session::{ENGINE_VERSION, TimedCommand};
-use replicarium::sim::Time;
-use replicarium::world::Command;
+use replicarium_engine::sim::Time;
+use replicarium_engine::world::Command;
+use replicarium_scenario::TimedCommand;
+use replicarium_session::ENGINE_VERSION;
 
 /// The engine that recorded the fixtures in `formats/`.
 const ENGINE_OF_FORMATS: &str = "0.1.0+0096f794";

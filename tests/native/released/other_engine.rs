@@ -2,11 +2,10 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use replicarium::session::{
-    BranchId, Branches, ENGINE_VERSION, Fork, LinkError, Scenario, Session, StoredError, TimedCommand, Turn,
-};
-use replicarium::sim::{ServerId, Time};
-use replicarium::world::Command;
+use replicarium_engine::sim::{ServerId, Time};
+use replicarium_engine::world::Command;
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::{BranchId, Branches, ENGINE_VERSION, Fork, LinkError, Session, StoredError, Turn};
 use serde::Serialize;
 
 use super::{moment, timed};

@@ -2,10 +2,11 @@
 
 use std::fs;
 
-use replicarium::replication::Acks;
-use replicarium::session::{BranchId, Branches, Fork, Scenario};
-use replicarium::sim::ServerId;
-use replicarium::world::Command;
+use replicarium_engine::replication::Acks;
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::Command;
+use replicarium_scenario::Scenario;
+use replicarium_session::{BranchId, Branches, Fork};
 
 use super::{
     EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names, fixture, moment,

@@ -3,10 +3,11 @@
 use std::fs;
 use std::sync::Arc;
 
-use replicarium::replication::{Acks, Failover};
-use replicarium::session::{Fulfilment, Scenario, Session, StagePart};
-use replicarium::sim::{ServerId, Time};
-use replicarium::world::Command;
+use replicarium_engine::replication::{Acks, Failover};
+use replicarium_engine::sim::{ServerId, Time};
+use replicarium_engine::world::Command;
+use replicarium_scenario::{Scenario, StagePart};
+use replicarium_session::{Fulfilment, Session};
 
 use super::{fixture, text};
 

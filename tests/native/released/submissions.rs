@@ -1,8 +1,8 @@
 //! Frozen exercises, each with a submission that solved it.
 
-use replicarium::exercise::{ENGINE_VERSION, Exercise, Outline, Submission, assigned_seed, grade};
-use replicarium::sim::{ServerId, Span, Time};
-use replicarium::world::Command;
+use replicarium_course::{ENGINE_VERSION, Exercise, Outline, Submission, assigned_seed, grade};
+use replicarium_engine::sim::{ServerId, Span, Time};
+use replicarium_engine::world::Command;
 
 use super::{
     ENGINE_OF_3FAA378B, ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_A496FD34, ENGINE_OF_EAB82651,

@@ -1,6 +1,8 @@
 //! Searches of files whose number of copies can change.
 
-use replicarium::session::{RemedyChange, Scenario, Search, SearchGoal, SearchSettings, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{RemedyChange, Search, SearchGoal, SearchSettings};
 
 use super::cases::looking_for;
 use super::{assert_replays, find, played};

@@ -1,7 +1,7 @@
 //! The search knows on how few disks an acknowledged write can be, and destroys just those.
 
-use replicarium::session::{Search, SearchFault, SearchGoal, SearchSettings};
-use replicarium::world::Command;
+use replicarium_engine::world::Command;
+use replicarium_session::analysis::{Search, SearchFault, SearchGoal, SearchSettings};
 
 use super::cases::{looking_for, session};
 use super::{assert_replays, find};

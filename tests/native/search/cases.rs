@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Scenario, SearchFault, SearchGoal, SearchSettings, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{SearchFault, SearchGoal, SearchSettings};
 
 pub struct Case {
     pub name: &'static str,

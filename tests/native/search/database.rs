@@ -1,16 +1,17 @@
 //! What real databases lose. The expected rows follow from each system's manual.
 
-use replicarium::client::Outcome;
-use replicarium::session::DatabaseFailure::{
+use replicarium_engine::client::Outcome;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::{Command, EventKind, OperationKind, ReadFrom};
+use replicarium_session::analysis::DatabaseFailure::{
     Deletion, LastCopyDestroyed, Partition, PowerCut, PrimaryDestroyed, ProcessCrash, ReplicaDestroyed, StaleReplica,
     ZoneDestroyed,
 };
-use replicarium::session::{
-    DataLoss, DatabaseAnswer, DatabaseFailure, DatabaseRow, DatabaseSearch, Fulfilment, Session, WriteOutage,
+use replicarium_session::analysis::{
+    DataLoss, DatabaseAnswer, DatabaseFailure, DatabaseRow, DatabaseSearch, WriteOutage,
 };
-use replicarium::sim::Span;
-use replicarium::systems::{Configuration, Safeguard, System};
-use replicarium::world::{Command, EventKind, OperationKind, ReadFrom};
+use replicarium_session::{Fulfilment, Session};
+use replicarium_systems::{Configuration, Safeguard, System};
 
 fn configuration(system: System, settings: &str) -> Configuration {
     let mut configuration = Configuration::new(system);

@@ -8,12 +8,12 @@ mod scope;
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::consistency::{Answer, Level};
-use replicarium::session::{
-    Counterexample, Fulfilment, Scenario, Search, SearchGoal, SearchSettings, Session, StagePart,
-};
-use replicarium::world::{Command, EventKind};
+use replicarium_consistency::{Answer, Level};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, EventKind};
+use replicarium_scenario::{Scenario, StagePart};
+use replicarium_session::analysis::{Counterexample, Search, SearchGoal, SearchSettings};
+use replicarium_session::{Fulfilment, Session};
 
 use self::cases::{looking_for, session};
 
@@ -186,7 +186,7 @@ fn a_failover_that_waits_for_an_operator_is_an_outage() {
     let found = find(&session("policy.failover = \"manual\""), looking_for(SearchGoal::Outage, 1));
     assert_replays(&found);
     let run = played(Scenario::clone(&found.scenario));
-    assert!(run.view().servers.iter().all(|server| server.status == replicarium::world::ServerStatus::Up));
+    assert!(run.view().servers.iter().all(|server| server.status == replicarium_engine::world::ServerStatus::Up));
     assert!(found.sentence.ends_with("keep failing after all faults have ended."), "{}", found.sentence);
 }
 

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{
-    Branches, Fork, Scenario, Search, SearchError, SearchFault, SearchGoal, SearchSettings, Session,
-};
-use replicarium::sim::{Content, ServerId, Span};
-use replicarium::world::{Command, Placement};
+use replicarium_engine::sim::{Content, ServerId, Span};
+use replicarium_engine::world::{Command, Placement};
+use replicarium_scenario::Scenario;
+use replicarium_session::analysis::{Search, SearchError, SearchFault, SearchGoal, SearchSettings};
+use replicarium_session::{Branches, Fork, Session};
 
 use super::cases::{looking_for, session};
 use super::{assert_replays, find};

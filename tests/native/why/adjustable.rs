@@ -1,6 +1,7 @@
 //! The remedy for a file whose number of copies has changed starts from the copies that it had at the failure.
 
-use replicarium::session::{RemedyChange, Session};
+use replicarium_session::Session;
+use replicarium_session::analysis::RemedyChange;
 
 use super::texts::{FILE, at, lines, remedy_by_settings, run_text, write_a};
 use super::{changes, explained};

@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::replication::Policy;
-use replicarium::session::{CauseSearch, Scenario, Session};
-use replicarium::sim::{EventId, Span};
-use replicarium::world::{Command, EventKind, RandomFault, RandomFaultKind};
+use replicarium_engine::replication::Policy;
+use replicarium_engine::sim::{EventId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, EventKind, RandomFault, RandomFaultKind};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::CauseSearch;
 
 use super::texts::{FILE, at, run_text, write_a};
 use super::{DRAFT, NOTES, S1, explained, give, kinds, run, verdict, with_policy};

@@ -1,7 +1,8 @@
 //! *Why* for chains. It follows the updates from server to server, and offers the chain's own remedies.
 
-use replicarium::check::Verdict;
-use replicarium::session::{RemedyChange, Session, Trouble};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_session::Session;
+use replicarium_session::analysis::{RemedyChange, Trouble};
 
 use super::texts::{FILE, at, lines, remedy_by_settings, run_text, write_a};
 use super::{causes, explained, kinds, remedy, verdict};

@@ -1,7 +1,7 @@
 //! An acknowledged deletion that a failover undid is explained like any other loss.
 
-use replicarium::replication::primary_replica::SettingRemedy as Own;
-use replicarium::session::Trouble;
+use replicarium_engine::replication::primary_replica::SettingRemedy as Own;
+use replicarium_session::analysis::Trouble;
 
 use super::texts::{FILE, at, run_text};
 use super::{changes, explained, kinds, own};

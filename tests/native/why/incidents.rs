@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::session::{Comparison, Contender, Judgement, Measure, Override, Scenario, Session, Trouble};
-use replicarium::sim::Span;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::{Override, Scenario};
+use replicarium_session::Session;
+use replicarium_session::analysis::{Comparison, Contender, Judgement, Measure, Trouble};
 
 use super::texts::{FILE, remedy_by_settings};
 

@@ -16,19 +16,20 @@ mod texts;
 
 use std::sync::Arc;
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::replication::primary_replica::{SettingChange, SettingRemedy, Settings, WhenShort};
-use replicarium::replication::{
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::primary_replica::{SettingChange, SettingRemedy, Settings, WhenShort};
+use replicarium_engine::replication::{
     AckWhen, Acks, ControlChange, ControlPolicy, ControlRemedy, Failover, Policy, PolicyChange, PolicyRemedy,
 };
-use replicarium::session::{
-    Explanation, Override, Remedies, RemediesFound, RemedyChange, Scenario, Session, Trouble, WhyError,
-};
-use replicarium::sim::{
+use replicarium_engine::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, EventId, NodeId, OperationId, Purpose, ServerId, Span, Streams,
     ZoneId,
 };
-use replicarium::world::{Command, EventKind, Placement, ReadFrom, WorldSettings};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, EventKind, Placement, ReadFrom, WorldSettings};
+use replicarium_scenario::{Override, Scenario};
+use replicarium_session::Session;
+use replicarium_session::analysis::{Explanation, Remedies, RemediesFound, RemedyChange, Trouble, WhyError};
 
 const COORDINATOR: NodeId = NodeId::Coordinator(CoordinatorId(1));
 const S1: ServerId = ServerId(1);

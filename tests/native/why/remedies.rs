@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::replication::primary_replica::SettingRemedy as Own;
-use replicarium::session::{RemedyChange, Scenario, Session, Trouble};
-use replicarium::world::Command;
+use replicarium_engine::replication::primary_replica::SettingRemedy as Own;
+use replicarium_engine::world::Command;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{RemedyChange, Trouble};
 
 use super::texts::{FILE, at, lines, remedy_by_settings, run_text, write_a};
 use super::{S1, changes, explained, give, own, remedy, run, verdict};

@@ -1,10 +1,11 @@
 //! The ledger and *why* say only what the run has established.
 
-use replicarium::check::{LedgerRow, Verdict};
-use replicarium::replication::Version;
-use replicarium::session::{Causality, RemedyChange, Session};
-use replicarium::sim::Span;
-use replicarium::world::{Command, EventKind};
+use replicarium_engine::replication::Version;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_engine::world::{Command, EventKind};
+use replicarium_session::Session;
+use replicarium_session::analysis::{Causality, RemedyChange};
 
 use super::incidents::played;
 use super::texts::remedy_with_caveat;

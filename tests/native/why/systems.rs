@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Scenario, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 use super::run;
 use super::texts::{FILE, at, remedy_by_settings, write_a};

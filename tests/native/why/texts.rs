@@ -2,12 +2,14 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::replication::ControlRemedy;
-use replicarium::replication::primary_replica::SettingRemedy as Own;
-use replicarium::session::{Override, Remedy, RemedyChange, Scenario, Session, Trouble};
-use replicarium::sim::{Content, Span};
-use replicarium::world::{Command, Placement};
+use replicarium_engine::replication::ControlRemedy;
+use replicarium_engine::replication::primary_replica::SettingRemedy as Own;
+use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, Placement};
+use replicarium_scenario::{Override, Scenario};
+use replicarium_session::Session;
+use replicarium_session::analysis::{Remedy, RemedyChange, Trouble};
 
 use super::{causes, control, explained, kinds, own, remedy};
 

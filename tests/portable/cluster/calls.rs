@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use replicarium::sim::ClientId;
-use replicarium::systems::System;
 use replicarium::{Cluster, ErrorKind, Verdict};
+use replicarium_engine::sim::ClientId;
+use replicarium_systems::System;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{Outcome, PROTOCOLS, WITH_LEADER, design, failure, with_file};
@@ -171,7 +171,7 @@ fn each_fault_is_the_command_that_the_lab_gives() -> Outcome {
     let before = cluster.elapsed();
     for (line, call) in faults {
         call(&mut cluster)?;
-        let typed = replicarium::session::command_from_line(line, 0, ClientId(1)).expect("it is a command");
+        let typed = replicarium_scenario::command_from_line(line, 0, ClientId(1)).expect("it is a command");
         assert_eq!(cluster.session().commands().last().map(|timed| &timed.command), Some(&typed));
     }
     assert_eq!(cluster.elapsed(), before);

@@ -8,8 +8,8 @@ mod remedies;
 mod services;
 
 use replicarium::cluster::Builder;
-use replicarium::session::Session;
 use replicarium::{Cluster, Error, ErrorKind};
+use replicarium_session::Session;
 
 const WITH_LEADER: [&str; 3] = ["primary-replica", "chain", "raft"];
 const PROTOCOLS: [&str; 6] = ["primary-replica", "chain", "raft", "quorum", "erasure", "multi-primary"];

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use replicarium::cluster::Builder;
-use replicarium::session::Remedies;
 use replicarium::{Cluster, Error, ErrorKind};
+use replicarium_session::analysis::Remedies;
 
 use super::{Outcome, replay, with_file};
 use crate::depth;

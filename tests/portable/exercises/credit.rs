@@ -1,8 +1,6 @@
 //! The points for an attempt follow what it achieved, and the feedback leads on.
 
-use replicarium::exercise::{
-    Depth, EARLIER_REVISIONS, Exercise, Grade, Kind, Submission, grade, revision_name, text_of,
-};
+use replicarium_course::{Depth, EARLIER_REVISIONS, Exercise, Grade, Kind, Submission, grade, revision_name, text_of};
 
 pub(super) fn current(id: &str) -> Exercise {
     Exercise::parse(&format!("{id}.toml"), text_of(id).expect("it is built in")).expect("it parses")

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use replicarium::exercise::{Ablation, Exercise, Grade, Kind, Submission, grade};
-use replicarium::session::Override;
-use replicarium::sim::{Purpose, Stream, Streams};
+use replicarium_course::{Ablation, Exercise, Grade, Kind, Submission, grade};
+use replicarium_engine::sim::{Purpose, Stream, Streams};
+use replicarium_scenario::Override;
 
 use super::credit::{current, graded};
 

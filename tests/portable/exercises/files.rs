@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use replicarium::exercise::{BUILT_IN, Course, EARLIER_REVISIONS, Exercise, Kind, revision_name};
+use replicarium_course::{BUILT_IN, Course, EARLIER_REVISIONS, Exercise, Kind, revision_name};
 
 use super::all;
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::exercise::{
+use replicarium_course::{
     Attempt, Exercise, GUESSES, GUESSING_LIMIT, Grade, Kind, Provenance, Secret, Streak, Submission,
     grade_with_provenance,
 };

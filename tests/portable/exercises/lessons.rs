@@ -1,7 +1,7 @@
 //! Properties of every built-in lesson, and the lint's checks of a lesson's pauses and task.
 
-use replicarium::exercise::{Attempt, Exercise, Kind, lint};
-use replicarium::session::Fulfilment;
+use replicarium_course::{Attempt, Exercise, Kind, lint};
+use replicarium_session::Fulfilment;
 
 use super::all;
 

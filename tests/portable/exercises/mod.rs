@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use replicarium::exercise::{BUILT_IN, Exercise, Linting, Manuscript, Submission, grade};
+use replicarium_course::{BUILT_IN, Exercise, Linting, Manuscript, Submission, grade};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[cfg(not(target_arch = "wasm32"))]

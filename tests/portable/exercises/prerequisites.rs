@@ -1,6 +1,6 @@
 //! Each challenge names a lesson, and the lessons up to that one explain its ideas.
 
-use replicarium::exercise::{Exercise, Kind, Outline};
+use replicarium_course::{Exercise, Kind, Outline};
 
 /// The ideas that a challenge needs, apart from the glossary's terms that its task links to.
 const IDEAS: [(&str, &[&str]); 10] = [

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::exercise::{Attempt, Exercise, Grade, Kind, Submission, grade, lint};
+use replicarium_course::{Attempt, Exercise, Grade, Kind, Submission, grade, lint};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{KEPT, all};

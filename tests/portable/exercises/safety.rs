@@ -1,7 +1,7 @@
 //! A design that a build challenge marks safe is safe, and scores at least as much as any that isn't.
 
-use replicarium::exercise::{Attempt, Exercise, Grade, Kind, Submission, grade};
-use replicarium::session::{Search, SearchFault, SearchGoal, SearchSettings};
+use replicarium_course::{Attempt, Exercise, Grade, Kind, Submission, grade};
+use replicarium_session::analysis::{Search, SearchFault, SearchGoal, SearchSettings};
 
 use super::credit::{current, graded, graded_as_stored, revision};
 use super::designs::setting_values;
@@ -78,7 +78,7 @@ fn broken(promise: &Promise, exercise: &Exercise, design: &Submission) -> Option
     }
     let overrides = [design.overrides.as_slice(), &alone.criteria[0].overrides].concat();
     let scenario = exercise.varied(&overrides).expect("it was graded");
-    let start = Attempt::run(&scenario, exercise.seed, &[]).at(replicarium::sim::Span::ZERO);
+    let start = Attempt::run(&scenario, exercise.seed, &[]).at(replicarium_engine::sim::Span::ZERO);
     let mut settings = SearchSettings::default();
     settings.goals = vec![SearchGoal::LostWrite];
     settings.kinds = Some(promise.kinds.to_vec());

@@ -1,8 +1,8 @@
 //! A criterion with a search is met only by a design that the search can't break.
 
-use replicarium::check::Verdict;
-use replicarium::exercise::{Exercise, Grading, Secret, Submission, grade};
-use replicarium::sim::Time;
+use replicarium_course::{Exercise, Grading, Secret, Submission, grade};
+use replicarium_engine::sim::Time;
+use replicarium_engine::world::ledger::Verdict;
 
 use super::credit::{current, first_revision, graded, graded_as_stored, submission};
 

@@ -1,8 +1,8 @@
 //! The right answers of a quiz follow from the numbers in its text.
 
-use replicarium::exercise::{Attempt, Exercise, Question, Right};
-use replicarium::session::exact_span;
-use replicarium::sim::{Span, Time};
+use replicarium_course::{Attempt, Exercise, Question, Right};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_scenario::exact_span;
 
 use super::credit::{current, revision};
 

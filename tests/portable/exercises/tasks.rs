@@ -1,6 +1,6 @@
 //! Every option of every built-in task has the outcome that its author means.
 
-use replicarium::exercise::{Exercise, GoalState, Played, Practice, text_of};
+use replicarium_course::{Exercise, GoalState, Played, Practice, text_of};
 
 /// Each line has a lesson, some moves, and then "solved", "open", or the goals that the moves miss.
 const OUTCOMES: &str = include_str!("task_outcomes.txt");

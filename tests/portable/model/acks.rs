@@ -1,11 +1,12 @@
 //! What an ack guarantees, and what happens when too few arrive.
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::event::label;
-use replicarium::replication::primary_replica::{Fact, WhenShort};
-use replicarium::replication::{AckWhen, Acks, ProtocolFact, ProtocolKind};
-use replicarium::sim::{DiskCondition, NodeId, ServerId, Span, ZoneId};
-use replicarium::world::{Command, Direction, EventKind, MessageKind, OutcomeView, Placement, ReadFrom};
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::event::label;
+use replicarium_engine::replication::primary_replica::{Fact, WhenShort};
+use replicarium_engine::replication::{AckWhen, Acks, ProtocolFact, ProtocolKind};
+use replicarium_engine::sim::{DiskCondition, NodeId, ServerId, Span, ZoneId};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, Direction, EventKind, MessageKind, OutcomeView, Placement, ReadFrom};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{Lab, S1, S2, S3, is_ok};
@@ -17,7 +18,7 @@ fn the_ack_level_decides_whether_a_write_survives_a_power_cut() {
     {
         let mut lab = Lab::new(|settings| {
             settings.policy.primary_replica.ack_when = ack_when;
-            settings.disk.sync_time = replicarium::sim::Latency::Constant(Span::from_millis(200));
+            settings.disk.sync_time = replicarium_engine::sim::Latency::Constant(Span::from_millis(200));
             settings.service_time = Span::from_millis(1);
         });
         lab.write("a", "precious", Placement::EveryServer);
@@ -56,7 +57,7 @@ fn too_few_acks_wait_time_out_or_go_async() {
         (WhenShort::TimeOut { after: Span::from_millis(200) }, OutcomeView::Unknown),
         (
             WhenShort::GoAsync { after: Span::from_millis(200) },
-            OutcomeView::Ok { version: Some(replicarium::replication::Version(1)), content: None },
+            OutcomeView::Ok { version: Some(replicarium_engine::replication::Version(1)), content: None },
         ),
     ];
     for (when_short, expected) in cases {

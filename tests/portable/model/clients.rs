@@ -1,11 +1,11 @@
 //! Clients, leases, services and invalid commands.
 
-use replicarium::check::Verdict;
-use replicarium::client::{ClientSettings, ReadTarget};
-use replicarium::replication::service::ServiceMode;
-use replicarium::replication::{Acks, ProtocolKind};
-use replicarium::sim::{Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId};
-use replicarium::world::{Command, EventKind, OutcomeView, Placement, ReadFrom, Role, ServiceSettings};
+use replicarium_engine::client::{ClientSettings, ReadTarget};
+use replicarium_engine::replication::service::ServiceMode;
+use replicarium_engine::replication::{Acks, ProtocolKind};
+use replicarium_engine::sim::{Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, EventKind, OutcomeView, Placement, ReadFrom, Role, ServiceSettings};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{COORDINATOR, Lab, S1, S2, S3, is_ok, version};

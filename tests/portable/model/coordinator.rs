@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::replication::service::ServiceMode;
-use replicarium::replication::{Acks, Failover, FailoverReason, ProtocolKind};
-use replicarium::sim::{CoordinatorId, DiskCondition, NodeId, ServerId, Span, ZoneId};
-use replicarium::world::{
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::service::ServiceMode;
+use replicarium_engine::replication::{Acks, Failover, FailoverReason, ProtocolKind};
+use replicarium_engine::sim::{CoordinatorId, DiskCondition, NodeId, ServerId, Span, ZoneId};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{
     Command, EventKind, MessageKind, Placement, ReadFrom, ServerStatus, ServerView, ServiceSettings, WorldSettings,
 };
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -1,9 +1,9 @@
 //! Wiped, full and small disks.
 
-use replicarium::check::CopyHealth;
-use replicarium::replication::Acks;
-use replicarium::sim::{DiskCondition, Latency, NodeId, Span};
-use replicarium::world::{Command, OutcomeView, Placement, ReadFrom};
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::Acks;
+use replicarium_engine::sim::{DiskCondition, Latency, NodeId, Span};
+use replicarium_engine::world::{Command, OutcomeView, Placement, ReadFrom};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{COORDINATOR, Lab, S1, S2, S3, is_ok};

@@ -1,8 +1,9 @@
 //! A test harness around a world.
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::sim::{Content, CoordinatorId, NodeId, OperationId, ServerId, Span};
-use replicarium::world::{
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::sim::{Content, CoordinatorId, NodeId, OperationId, ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{
     Command, Event, EventKind, OutcomeView, Placement, ReadFrom, ServerView, World, WorldSettings,
 };
 
@@ -92,7 +93,7 @@ impl Lab {
     }
 
     pub fn story(&self) -> String {
-        use replicarium::world::Importance;
+        use replicarium_engine::world::Importance;
         let news = self.events.iter().filter(|event| event.importance() != Importance::Routine);
         news.map(|event| format!("{} {}", event.at, self.world.sentence(event))).collect::<Vec<_>>().join("\n")
     }

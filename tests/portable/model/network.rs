@@ -1,10 +1,10 @@
 //! Pauses, cuts and bad links.
 
-use replicarium::check::Verdict;
-use replicarium::client::ClientSettings;
-use replicarium::replication::Acks;
-use replicarium::sim::{LinkQuality, NodeId, Span};
-use replicarium::world::{Command, CommandError, Direction, EventKind, OutcomeView, Placement, ReadFrom, Role};
+use replicarium_engine::client::ClientSettings;
+use replicarium_engine::replication::Acks;
+use replicarium_engine::sim::{LinkQuality, NodeId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, CommandError, Direction, EventKind, OutcomeView, Placement, ReadFrom, Role};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{COORDINATOR, Lab, S1, S2, S3, is_ok, version};

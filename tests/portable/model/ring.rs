@@ -1,8 +1,8 @@
 //! Placement on the ring.
 
-use replicarium::check::Verdict;
-use replicarium::sim::{ServerId, ZoneId};
-use replicarium::world::{Command, EventKind, Placement, WorldSettings};
+use replicarium_engine::sim::{ServerId, ZoneId};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, EventKind, Placement, WorldSettings};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{Lab, S1, holders, is_ok};

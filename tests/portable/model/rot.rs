@@ -1,9 +1,10 @@
 //! Detecting, serving and repairing corrupt copies.
 
-use replicarium::check::{CopyHealth, Verdict};
-use replicarium::replication::{Acks, ProtocolKind};
-use replicarium::sim::Span;
-use replicarium::world::{Command, EventKind, OutcomeView, Placement, ReadFrom, ServerView, WorldSettings};
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::{Acks, ProtocolKind};
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, EventKind, OutcomeView, Placement, ReadFrom, ServerView, WorldSettings};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{COORDINATOR, Lab, S1, S2, S3, holders, is_ok};

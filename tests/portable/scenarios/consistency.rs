@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
-use replicarium::consistency::formats::{read, write_json_lines};
-use replicarium::consistency::{AnomalyKind, Answer, Call, Level, Operation, Outcome, check};
-use replicarium::session::{Fulfilment, HistoryRecorder, Scenario, Session, Trouble};
-use replicarium::sim::Span;
+use replicarium_consistency::formats::{read, write_json_lines};
+use replicarium_consistency::{AnomalyKind, Answer, Call, Level, Operation, Outcome, check};
+use replicarium_engine::sim::Span;
+use replicarium_scenario::Scenario;
+use replicarium_session::analysis::Trouble;
+use replicarium_session::{Fulfilment, HistoryRecorder, Session};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{error_message, run};

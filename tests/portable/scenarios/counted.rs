@@ -1,6 +1,7 @@
 //! What expectations count.
 
-use replicarium::session::{Fulfilment, Scenario};
+use replicarium_scenario::Scenario;
+use replicarium_session::Fulfilment;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{HEAD, run};

@@ -8,9 +8,10 @@ mod room;
 mod settings;
 mod tries;
 
-use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::sim::Span;
-use replicarium::world::{Event, EventKind};
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::{Event, EventKind};
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// Runs a scenario to its end with its own seed.
@@ -70,7 +71,12 @@ fn each_opens_with_its_files_acknowledged() {
             let row = rows.iter().find(|row| row.name == *name).expect("each file has a row");
             assert!(row.acknowledged.is_some(), "{}: {name}", scenario.slug);
         }
-        assert_eq!(session.start().since(replicarium::sim::Time::ZERO), Span::from_millis(400), "{}", scenario.slug);
+        assert_eq!(
+            session.start().since(replicarium_engine::sim::Time::ZERO),
+            Span::from_millis(400),
+            "{}",
+            scenario.slug
+        );
     }
 }
 
@@ -166,7 +172,7 @@ fn an_override_replaces_the_files_setting_and_errors_name_it() {
     assert!(scenario.is_built_in());
     let changed = scenario.set("protocol.acks", "none").and_then(|one| one.set("network.between_zones", "20 ms"));
     let changed = changed.and_then(|one| one.set("clients[1].workload.rate", "2.5")).expect("the settings are good");
-    assert_eq!(changed.settings.policy.primary_replica.acks, replicarium::replication::Acks::None);
+    assert_eq!(changed.settings.policy.primary_replica.acks, replicarium_engine::replication::Acks::None);
     assert_eq!(changed.settings.clients[0].workload.map(|one| one.rate_per_second_hundredths), Some(250));
     assert!(!changed.is_built_in());
     let cases = [
@@ -304,7 +310,7 @@ fn a_link_carries_a_scenario_that_is_not_built_in() {
     let session = run(&std::sync::Arc::new(changed));
     let link = session.to_link();
     // The engine's version and its length, in Base64.
-    let engine = (replicarium::session::ENGINE_VERSION.len() + 1) * 4 / 3;
+    let engine = (replicarium_session::ENGINE_VERSION.len() + 1) * 4 / 3;
     assert!(run(built_in).to_link().len() < 60 + engine, "a built-in scenario travels by its name");
     let reopened = Session::from_link(&link).expect("the link opens");
     assert_eq!(reopened.trace_hash(), session.trace_hash());
@@ -341,7 +347,7 @@ fn oversized_scenarios_are_rejected_with_the_limit() {
 #[wasm_bindgen_test(unsupported = test)]
 #[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn no_text_panics() {
-    use replicarium::sim::{Purpose, Streams};
+    use replicarium_engine::sim::{Purpose, Streams};
     let rounds = if cfg!(target_arch = "wasm32") { 4 } else { 60 };
     let pieces =
         ["\"", "[", "]", "=", "\n", "{", "}", ".", ",", "0", "-1", "99999999999999999999", "S", "\u{e9}", "\\u"];
@@ -378,7 +384,7 @@ fn the_example_in_the_documentation_meets_its_expectations() {
 
 #[cfg(all(feature = "schema", not(target_arch = "wasm32")))]
 mod schema {
-    use replicarium::session::{Scenario, scenario_schema};
+    use replicarium_scenario::{Scenario, scenario_schema};
     use serde_json::Value;
 
     const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/schema.json");

@@ -1,8 +1,9 @@
 //! The four steps of an update, as a view shows them.
 
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, NodeId, ServerId, Span};
-use replicarium::world::{Command, EventKind, MessageKind, Placement, RippleStep};
+use replicarium_engine::sim::{Content, NodeId, ServerId, Span};
+use replicarium_engine::world::{Command, EventKind, MessageKind, Placement, RippleStep};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{RunIsFull, Scenario, Session};
-use replicarium::sim::{Content, Span};
-use replicarium::world::{CONTENTS_LIMIT_BYTES, Command, CommandError, Placement};
+use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::{CONTENTS_LIMIT_BYTES, Command, CommandError, Placement};
+use replicarium_scenario::Scenario;
+use replicarium_session::{RunIsFull, Session};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{HEAD, error_message};

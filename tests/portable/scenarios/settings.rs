@@ -1,6 +1,7 @@
 //! Errors in overrides and in numbers.
 
-use replicarium::session::{Override, Scenario, Session};
+use replicarium_scenario::{Override, Scenario};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{HEAD, error_message};
@@ -134,9 +135,9 @@ fn a_new_server_without_a_zone_joins_the_smallest_zone() {
         let rest = format!("[cluster]\nzones = {zones}\n[[at]]\ntime = \"100 ms\"\nadd_server = {{}}\n");
         let scenario = Scenario::parse("x.toml", &format!("{HEAD}{rest}")).expect("the scenario is good");
         let mut session = Session::new(&std::sync::Arc::new(scenario), 1);
-        session.advance(session.start() + replicarium::sim::Span::from_millis(200));
+        session.advance(session.start() + replicarium_engine::sim::Span::from_millis(200));
         let added = session.view().servers.last().map(|server| server.zone);
-        assert_eq!(added, Some(replicarium::sim::ZoneId(expected)), "{zones}");
+        assert_eq!(added, Some(replicarium_engine::sim::ZoneId(expected)), "{zones}");
     }
     let nobody = "[cluster]\nzones = [\"D\"]\n[[at]]\ntime = \"1 s\"\nadd_server = {}\n[[at]]\ntime = \"2 s\"\nzone_outage = \"A\"\n";
     assert!(error_message(nobody).contains("at[2].zone_outage: Zone A has no servers"), "{}", error_message(nobody));

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Condition, Counted, Fulfilment, Override, Scenario, Session};
-use replicarium::sim::Span;
+use replicarium_engine::sim::Span;
+use replicarium_scenario::{Condition, Counted, Override, Scenario};
+use replicarium_session::{Fulfilment, Session};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{HEAD, error_message, run};

@@ -1,8 +1,9 @@
 //! Clients and single writes with an ack level of their own.
 
-use replicarium::session::{Scenario, Session, command_from_text};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::{CommandError, EventKind};
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::{CommandError, EventKind};
+use replicarium_scenario::{Scenario, command_from_text};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{assert_between, first, opened, played};
@@ -78,7 +79,7 @@ fn a_lost_report_that_a_write_is_applied_is_asked_for_again() {
 #[wasm_bindgen_test(unsupported = test)]
 fn a_link_keeps_the_options_of_a_write() {
     let mut session = opened(FILES);
-    session.apply(replicarium::world::Command::Pause { server: ServerId(2) }).unwrap();
+    session.apply(replicarium_engine::world::Command::Pause { server: ServerId(2) }).unwrap();
     session.apply(command_from_text("write = { file = 'a', text = 'two', acks = 1 }", 1).unwrap()).unwrap();
     session.advance(session.now() + Span::from_millis(200));
     assert_between(first(&session, is_ack), 0, 100);

@@ -1,9 +1,10 @@
 //! Backups, their failures, and restores.
 
-use replicarium::check::Verdict;
-use replicarium::session::{Fulfilment, Scenario, Session, command_from_line, command_from_text, command_text};
-use replicarium::sim::{ClientId, Span};
-use replicarium::world::{BackupStatus, OutcomeView, RestoreFailure};
+use replicarium_engine::sim::{ClientId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{BackupStatus, OutcomeView, RestoreFailure};
+use replicarium_scenario::{Scenario, command_from_line, command_from_text, command_text};
+use replicarium_session::{Fulfilment, Session};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, assert_between, opened, played};

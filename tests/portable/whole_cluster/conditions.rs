@@ -1,7 +1,7 @@
 //! Conditions on latency and availability use the same figures as the metrics.
 
-use replicarium::session::command_from_line;
-use replicarium::sim::{ClientId, Span};
+use replicarium_engine::sim::{ClientId, Span};
+use replicarium_scenario::command_from_line;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, opened, played};

@@ -1,10 +1,12 @@
 //! The number of a file's copies changes while the cluster runs, and a server's files move before it is removed.
 
-use replicarium::check::{Oracle as _, Verdict};
-use replicarium::client::Outcome;
-use replicarium::session::{Scenario, Session, command_from_line};
-use replicarium::sim::{ClientId, Content, DiskCondition, FileId, ServerId, Span};
-use replicarium::world::{Command, CommandError, EventKind, Placement};
+use replicarium_engine::check::Oracle as _;
+use replicarium_engine::client::Outcome;
+use replicarium_engine::sim::{ClientId, Content, DiskCondition, FileId, ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, CommandError, EventKind, Placement};
+use replicarium_scenario::{Scenario, command_from_line};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, first, opened, played};

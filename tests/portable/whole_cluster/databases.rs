@@ -1,6 +1,6 @@
 //! What `PostgreSQL`, Patroni and Redis do, each in the engine's settings.
 
-use replicarium::world::EventKind;
+use replicarium_engine::world::EventKind;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, first, played};

@@ -1,8 +1,8 @@
 //! The rules for files and services under settings that the engine's short stories don't have.
 
-use replicarium::session::Session;
-use replicarium::sim::{FileId, GroupId, ServerId};
-use replicarium::world::{BackupStatus, EventKind, OutcomeView};
+use replicarium_engine::sim::{FileId, GroupId, ServerId};
+use replicarium_engine::world::{BackupStatus, EventKind, OutcomeView};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{first, played};

@@ -1,8 +1,8 @@
 //! Which servers a failover waits for, and what counts as a repair.
 
-use replicarium::session::{Audit, AuditSettings};
-use replicarium::sim::Span;
-use replicarium::world::EventKind;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::EventKind;
+use replicarium_session::analysis::{Audit, AuditSettings};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, assert_between, first, is_promotion, opened, played};

@@ -1,7 +1,7 @@
 //! A file has the same meaning with CRLF and LF line endings.
 
-use replicarium::exercise::{Exercise, Submission};
-use replicarium::session::Scenario;
+use replicarium_course::{Exercise, Submission};
+use replicarium_scenario::Scenario;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 fn crlf(text: &str) -> String {

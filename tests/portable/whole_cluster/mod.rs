@@ -18,9 +18,10 @@ mod values;
 
 use std::sync::Arc;
 
-use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::sim::Span;
-use replicarium::world::EventKind;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::EventKind;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 
 /// The file that most of these clusters begin with.
 const FILE: &str = "files = [{ name = 'a', text = 'one' }]\n";

@@ -1,8 +1,8 @@
 //! No server starts in a zone without power.
 
-use replicarium::session::command_from_line;
-use replicarium::sim::{ClientId, ZoneId};
-use replicarium::world::{Command, CommandError, ServerStatus};
+use replicarium_engine::sim::{ClientId, ZoneId};
+use replicarium_engine::world::{Command, CommandError, ServerStatus};
+use replicarium_scenario::command_from_line;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, opened};

@@ -1,9 +1,10 @@
 //! A backup holds what the servers have committed, and a restore can bring back a single file.
 
-use replicarium::report::BackupReport;
-use replicarium::session::{Session, command_from_line};
-use replicarium::sim::{ClientId, FileId, Span};
-use replicarium::world::{CommandError, OutcomeView};
+use replicarium_engine::sim::{ClientId, FileId, Span};
+use replicarium_engine::world::{CommandError, OutcomeView};
+use replicarium_report::BackupReport;
+use replicarium_scenario::command_from_line;
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{opened, played};

@@ -1,9 +1,10 @@
 //! Every timer follows the settings.
 
-use replicarium::check::Verdict;
-use replicarium::session::{Audit, AuditFindings, AuditSettings, Fault, Remedies, Session};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::EventKind;
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::EventKind;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Fault, Remedies};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, assert_between, first, is_promotion, opened, played};
@@ -158,7 +159,7 @@ fn why_finds_the_same_remedy_for_a_lost_write_with_slow_heartbeats() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn the_lease_that_why_suggests_outlasts_slow_heartbeats() {
-    use replicarium::replication::{ControlRemedy, PolicyRemedy};
+    use replicarium_engine::replication::{ControlRemedy, PolicyRemedy};
 
     let mut policy = opened("policy.heartbeat_every = '2 s'").scenario().settings.policy;
     PolicyRemedy::Control(ControlRemedy::ReadLease).apply(&mut policy);

@@ -1,9 +1,9 @@
 //! The placement, the verdict and the advice know of cut links, and of disks that have stalled or are too small.
 
-use replicarium::check::Verdict;
-use replicarium::session::Session;
-use replicarium::sim::{FileId, ServerId, Span};
-use replicarium::world::EventKind;
+use replicarium_engine::sim::{FileId, ServerId, Span};
+use replicarium_engine::world::EventKind;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{first, played};

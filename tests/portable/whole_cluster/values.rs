@@ -1,11 +1,11 @@
 //! What edits, deletions and restores do with concurrent values.
 
-use replicarium::check::Verdict;
-use replicarium::client::{Outcome, Refusal};
-use replicarium::replication::Edit;
-use replicarium::session::Session;
-use replicarium::sim::ClientId;
-use replicarium::world::{Command, FileRequest, ReadFrom};
+use replicarium_engine::client::{Outcome, Refusal};
+use replicarium_engine::replication::Edit;
+use replicarium_engine::sim::ClientId;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, FileRequest, ReadFrom};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::backups::{PROTOCOLS, assert_ledger, try_script};

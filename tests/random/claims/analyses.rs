@@ -1,12 +1,14 @@
 //! Independent checks of the audit's findings and of compare's figures.
 
-use replicarium::check::{Claim, Oracle as _, Verdict};
-use replicarium::session::{
+use replicarium_engine::check::{Claim, Oracle as _};
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, Event, EventKind, Role, ServerStatus};
+use replicarium_session::Session;
+use replicarium_session::analysis::{
     Audit, AuditFindings, AuditSettings, Comparison, Contender, Fault, Finding, Harm, HarmDone, Measure, Mood,
-    OutcomeRow, Session, Side, WritesInFlight,
+    OutcomeRow, Side, WritesInFlight,
 };
-use replicarium::sim::Span;
-use replicarium::world::{Command, Event, EventKind, Role, ServerStatus};
 
 use super::truth::Truth;
 use super::{CHECK, experiments, verify};
@@ -88,7 +90,7 @@ pub fn check_in_flight(session: &Session, finding: &Finding, replay: Option<Writ
 /// The audit must report a server as a single point of data loss exactly if killing it removes the data from the disks.
 pub fn check_findings(session: &Session, report: &AuditFindings) -> Result<(), Failure> {
     let world = session.copy_of_world();
-    let names = |harms: &[replicarium::session::HarmDone], name: &String| {
+    let names = |harms: &[replicarium_session::analysis::HarmDone], name: &String| {
         harms.iter().any(|done| done.harm == Harm::LosesData && done.files.contains(name))
     };
     for server in world.servers() {

@@ -1,10 +1,10 @@
 //! What the disks, the links and the events show of one file.
 
-use replicarium::check::Oracle as _;
-use replicarium::replication::{Copy, Describe as _, EntryKind, Importance, Version};
-use replicarium::session::Subject;
-use replicarium::sim::{Content, EventId, GroupId, NodeId, ServerId, Span};
-use replicarium::world::{Command, Event, EventKind, LogEntryView, ServerStatus};
+use replicarium_engine::check::Oracle as _;
+use replicarium_engine::replication::{Copy, Describe as _, EntryKind, Importance, Version};
+use replicarium_engine::sim::{Content, EventId, GroupId, NodeId, ServerId, Span};
+use replicarium_engine::world::{Command, Event, EventKind, LogEntryView, ServerStatus};
+use replicarium_session::Subject;
 
 use super::experiments;
 use super::truth::Truth;
@@ -48,7 +48,7 @@ impl<'a> Truth<'a> {
         self.world.view().servers.iter().find(|found| found.id == server).map(|found| found.status)
     }
 
-    pub fn term(&self, server: ServerId) -> Option<replicarium::replication::Epoch> {
+    pub fn term(&self, server: ServerId) -> Option<replicarium_engine::replication::Epoch> {
         self.world.consensus_state(server, self.group()).map(|state| state.term)
     }
 

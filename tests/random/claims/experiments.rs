@@ -1,11 +1,11 @@
 //! Experiments on a copy of the world, with real reads.
 
-use replicarium::check::{Claim, Oracle as _};
-use replicarium::client::Outcome;
-use replicarium::replication::Copy;
-use replicarium::session::Session;
-use replicarium::sim::{ClientId, Content, DiskCondition, NodeId, OperationId, ServerId, Span, Time};
-use replicarium::world::{Command, FileRequest, Placement, ReadFrom, World};
+use replicarium_engine::check::{Claim, Oracle as _};
+use replicarium_engine::client::Outcome;
+use replicarium_engine::replication::Copy;
+use replicarium_engine::sim::{ClientId, Content, DiskCondition, NodeId, OperationId, ServerId, Span, Time};
+use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, World};
+use replicarium_session::Session;
 
 use super::truth::Truth;
 use crate::verdicts::reset_link_quality;

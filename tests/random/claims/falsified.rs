@@ -2,10 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::check::{Claim, Obstacle};
-use replicarium::session::{CauseSearch, Fault, Finding, Scenario, Session};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::Command;
+use replicarium_engine::check::{Claim, Obstacle};
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::Command;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::{CauseSearch, Fault, Finding};
 
 use super::truth::Truth;
 use super::{ALL, analyses, diagnoses, experiments, from_the_start, ledger_statements, moments, why};
@@ -67,7 +69,7 @@ fn killed(slug: &str, servers: &[u16]) -> Session {
     let mut session = Session::new(scenario, scenario.seed);
     for server in servers {
         session.advance(session.now() + Span::from_millis(100));
-        session.apply(Command::Kill { server: replicarium::sim::ServerId(*server) }).expect("it runs");
+        session.apply(Command::Kill { server: replicarium_engine::sim::ServerId(*server) }).expect("it runs");
     }
     session.advance(session.now() + Span::from_millis(1_000));
     session
@@ -78,8 +80,9 @@ fn too_few_and_too_many_causes_are_rejected() {
     let session = killed("three-copies", &[2, 1]);
     let row = session.ledger().rows.into_iter().find(|row| row.name == "draft.txt").expect("it is there");
     let search = CauseSearch::new(&session, "draft.txt").expect("it is lost");
-    let is_kill =
-        |event: &&replicarium::world::Event| matches!(event.kind, replicarium::world::EventKind::ServerKilled { .. });
+    let is_kill = |event: &&replicarium_engine::world::Event| {
+        matches!(event.kind, replicarium_engine::world::EventKind::ServerKilled { .. })
+    };
     let kills: Vec<_> = session.events().incidents().iter().filter(is_kill).map(|event| event.id).collect();
     let check =
         |faults: &[_]| why::check_minimal(&session, &row, &search, &faults.iter().copied().collect::<BTreeSet<_>>());

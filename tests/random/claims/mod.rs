@@ -12,11 +12,11 @@ mod systems;
 mod truth;
 mod why;
 
-use replicarium::check::{Claim, Statement};
-use replicarium::session::{Session, Subject};
-use replicarium::sim::{ClientId, Content, FileId, OperationId, ServerId, Span, Stream, Time};
-use replicarium::world::{Command, EventKind, FileRequest, Placement, ReadFrom, World};
+use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::say;
+use replicarium_engine::sim::{ClientId, Content, FileId, OperationId, ServerId, Span, Stream, Time};
+use replicarium_engine::world::{Command, EventKind, FileRequest, Placement, ReadFrom, World};
+use replicarium_session::{Session, Subject};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use self::truth::Truth;
@@ -241,7 +241,7 @@ fn ledger_statements(session: &Session) -> Vec<(Truth<'_>, Statement)> {
 /// The diagnosis of each failed operation, with the world as it was at the end of that operation.
 fn diagnoses(session: &Session) -> Vec<(Truth<'_>, Statement)> {
     let mut earlier = session.clone();
-    let diagnosis = |event: replicarium::world::Event| {
+    let diagnosis = |event: replicarium_engine::world::Event| {
         let (EventKind::OperationRefused { operation, file, .. } | EventKind::OperationUnknown { operation, file, .. }) =
             event.kind
         else {

@@ -1,8 +1,8 @@
 //! Runs with the rules of real databases: unsynced writes, crashes of processes, step-downs, forced configurations
 //! and backups. Their timers are as short as the simulator's own.
 
-use replicarium::sim::{CoordinatorId, ServerId, Stream};
-use replicarium::world::Command;
+use replicarium_engine::sim::{CoordinatorId, ServerId, Stream};
+use replicarium_engine::world::Command;
 
 use super::{FAULTS_MS, draft_of};
 use crate::options::pick;

@@ -1,11 +1,10 @@
 //! Checks a claim against the disks, the links and the events.
 
-use replicarium::check::{Claim, CopyHealth, Obstacle, Oracle as _};
-use replicarium::replication::{Copy, Describe as _, Failover, Wait};
-use replicarium::session::{Session, Subject};
-use replicarium::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
-use replicarium::world::{Command, Event, EventKind, MAIN_GROUP, MessageKind, Role, ServerStatus, World};
-use replicarium_engine::replication::AfterRestart;
+use replicarium_engine::check::{Claim, CopyHealth, Obstacle, Oracle as _};
+use replicarium_engine::replication::{AfterRestart, Copy, Describe as _, Failover, Wait};
+use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
+use replicarium_engine::world::{Command, Event, EventKind, MAIN_GROUP, MessageKind, Role, ServerStatus, World};
+use replicarium_session::{Session, Subject};
 
 use super::experiments;
 
@@ -304,7 +303,7 @@ impl<'a> Truth<'a> {
         // Messages don't name their operation, so a request can only be ruled out if the client had no other for the file.
         let is_alone = || {
             let view = self.world.view();
-            let overlaps = |other: &&replicarium::world::OperationView| {
+            let overlaps = |other: &&replicarium_engine::world::OperationView| {
                 other.file == self.file
                     && started.as_ref().is_some_and(|started| other.ended.is_none_or(|ended| ended >= started.at))
             };

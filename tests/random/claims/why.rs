@@ -3,11 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium::check::{Claim, CopyHealth, LedgerRow, Oracle as _, Verdict};
-use replicarium::consistency;
-use replicarium::session::{CauseSearch, Explanation, Remedies, Scenario, Session, Subject, Trouble};
-use replicarium::sim::{EventId, OperationId, ServerId, Span, Time};
-use replicarium::world::{Command, Event, EventKind};
+use replicarium_consistency as consistency;
+use replicarium_engine::check::{Claim, CopyHealth, Oracle as _};
+use replicarium_engine::sim::{EventId, OperationId, ServerId, Span, Time};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_engine::world::{Command, Event, EventKind};
+use replicarium_scenario::Scenario;
+use replicarium_session::analysis::{CauseSearch, Explanation, Remedies, Trouble};
+use replicarium_session::{Session, Subject};
 
 use super::truth::Truth;
 use super::{CHECK, verify};
@@ -140,7 +143,7 @@ impl Wanted {
         match self.trouble {
             Trouble::Lost => {
                 let mut world = run.copy_of_world();
-                let kind = |world: &replicarium::world::World| {
+                let kind = |world: &replicarium_engine::world::World| {
                     world
                         .lost_writes(row.file)
                         .iter()

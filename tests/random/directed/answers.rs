@@ -1,11 +1,11 @@
 //! Replies to writes that are in flight, were applied by an earlier attempt, or are retried.
 
-use replicarium::client::ClientSettings;
-use replicarium::replication::mutation::Mutation;
-use replicarium::replication::primary_replica::WhenShort;
-use replicarium::replication::{AckWhen, Acks};
-use replicarium::sim::{NodeId, Span};
-use replicarium::world::{Command, WorldSettings};
+use replicarium_engine::client::ClientSettings;
+use replicarium_engine::replication::mutation::Mutation;
+use replicarium_engine::replication::primary_replica::WhenShort;
+use replicarium_engine::replication::{AckWhen, Acks};
+use replicarium_engine::sim::{NodeId, Span};
+use replicarium_engine::world::{Command, WorldSettings};
 
 use super::{CLIENT, Directed, S1, S2, S3, constant_latency, cut, disk, heal, write, write_to};
 

@@ -1,8 +1,8 @@
 //! Disks that are lost, corrupt or slow at the wrong moment.
 
-use replicarium::replication::mutation::Mutation;
-use replicarium::sim::NodeId;
-use replicarium::world::Command;
+use replicarium_engine::replication::mutation::Mutation;
+use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::Command;
 
 use super::{CLIENT, COORDINATOR, Directed, S1, S2, S3, cut, disk, write, write_to};
 

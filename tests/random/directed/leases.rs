@@ -1,9 +1,9 @@
 //! A read lease must not outlive its holder's term as primary.
 
-use replicarium::replication::Acks;
-use replicarium::replication::mutation::Mutation;
-use replicarium::sim::{CoordinatorId, LinkQuality, NodeId, Span};
-use replicarium::world::{Command, Direction, WorldSettings};
+use replicarium_engine::replication::Acks;
+use replicarium_engine::replication::mutation::Mutation;
+use replicarium_engine::sim::{CoordinatorId, LinkQuality, NodeId, Span};
+use replicarium_engine::world::{Command, Direction, WorldSettings};
 
 use super::{CLIENT, COORDINATOR, Directed, S1, S2, S3, constant_latency, cut, heal, link, write};
 

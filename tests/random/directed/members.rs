@@ -1,9 +1,9 @@
 //! In-sync sets, removals and failovers, with delayed messages and with logs that are longer but older.
 
-use replicarium::replication::mutation::Mutation;
-use replicarium::replication::{Acks, Detector, Policy};
-use replicarium::sim::{Content, Span};
-use replicarium::world::{Command, CopyCount, Placement, WorldSettings};
+use replicarium_engine::replication::mutation::Mutation;
+use replicarium_engine::replication::{Acks, Detector, Policy};
+use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::{Command, CopyCount, Placement, WorldSettings};
 
 use super::{COORDINATOR, Directed, S1, S2, S3, S4, constant_latency, cut, disk, heal, link, write, write_to};
 

@@ -10,14 +10,15 @@ mod retries;
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::replication::Policy;
-use replicarium::replication::mutation::{Mutation, break_on_purpose};
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{
+use replicarium_engine::replication::Policy;
+use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
+use replicarium_engine::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, Latency, LinkQuality, NodeId, ServerId, Span, Time,
 };
-use replicarium::world::{Command, Placement, WorldSettings};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, Placement, WorldSettings};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 const S1: ServerId = ServerId(1);
 const S2: ServerId = ServerId(2);

@@ -1,6 +1,6 @@
 //! Files that start again after all their copies were lost.
 
-use replicarium::replication::mutation::Mutation;
+use replicarium_engine::replication::mutation::Mutation;
 
 use super::Directed;
 

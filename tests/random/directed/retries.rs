@@ -1,6 +1,6 @@
 //! Retries that reach one server after another.
 
-use replicarium::replication::mutation::Mutation;
+use replicarium_engine::replication::mutation::Mutation;
 
 use super::Directed;
 

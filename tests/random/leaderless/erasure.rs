@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::consistency::{Answer, Level};
-use replicarium::session::Scenario;
-use replicarium::sim::{ClientId, Content, NodeId, Purpose, ServerId, Stream, Streams};
-use replicarium::world::{Command, Direction, FileRequest, OutcomeView, Placement, ReadFrom};
+use replicarium_consistency::{Answer, Level};
+use replicarium_engine::sim::{ClientId, Content, NodeId, Purpose, ServerId, Stream, Streams};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, Direction, FileRequest, OutcomeView, Placement, ReadFrom};
+use replicarium_scenario::Scenario;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILES, check_seeds, has_all_faults, sections};

@@ -5,8 +5,8 @@ pub mod erasure;
 mod mutations;
 pub mod quorum;
 
-use replicarium::sim::{ClientId, ServerId, Stream, Time};
-use replicarium::world::{Command, FileRequest, OperationView, OutcomeView, ReadFrom};
+use replicarium_engine::sim::{ClientId, ServerId, Stream, Time};
+use replicarium_engine::world::{Command, FileRequest, OperationView, OutcomeView, ReadFrom};
 
 use super::model::Failure;
 use super::options::pick;
@@ -41,7 +41,7 @@ bad_link = { per_minute = 15, lasts = "1 s" }
 
 /// An operation that succeeded, as its client saw it.
 struct Success {
-    operation: replicarium::sim::OperationId,
+    operation: replicarium_engine::sim::OperationId,
     request: FileRequest,
     started: Time,
     ended: Time,

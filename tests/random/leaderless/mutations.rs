@@ -1,6 +1,6 @@
 //! Disables each safety rule of quorums and erasure coding in turn, and expects a specific check to fail.
 
-use replicarium::replication::mutation::{Mutation, break_on_purpose};
+use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
 
 use super::erasure::{OVERWRITES, even_split, interrupted_commit};
 use super::quorum::{CARTS, LEVELS};

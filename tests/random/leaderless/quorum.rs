@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::check::LedgerRow;
-use replicarium::replication::{OperationOptions, QuorumSize};
-use replicarium::sim::{Stream, Time};
-use replicarium::world::{Command, EventKind, FileRequest};
+use replicarium_engine::replication::{OperationOptions, QuorumSize};
+use replicarium_engine::sim::{Stream, Time};
+use replicarium_engine::world::ledger::LedgerRow;
+use replicarium_engine::world::{Command, EventKind, FileRequest};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILES, Success, check_seeds, draft, has_all_faults};

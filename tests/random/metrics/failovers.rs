@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use replicarium::check::Metrics;
-use replicarium::replication::Epoch;
-use replicarium::sim::{CoordinatorId, GroupId, NodeId, ServerId, Time};
-use replicarium::world::{Direction, Event, EventKind};
-use replicarium_engine::replication::Describe as _;
+use replicarium_engine::check::Metrics;
+use replicarium_engine::replication::{Describe as _, Epoch};
+use replicarium_engine::sim::{CoordinatorId, GroupId, NodeId, ServerId, Time};
+use replicarium_engine::world::{Direction, Event, EventKind};
 
 use super::{Checked, Trace, same};
 

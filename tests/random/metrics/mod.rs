@@ -12,10 +12,10 @@ mod requests;
 
 use std::fmt::Debug;
 
-use replicarium::check::Times;
-use replicarium::session::Session;
-use replicarium::sim::Span;
-use replicarium::world::{Event, EventKind};
+use replicarium_engine::check::Times;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::{Event, EventKind};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::claims;

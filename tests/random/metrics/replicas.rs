@@ -1,8 +1,8 @@
 //! Replication lag and repairs.
 
-use replicarium::check::{Metrics, Oracle as _, Repairs, ReplicaLag};
-use replicarium::sim::Span;
-use replicarium::world::{Event, EventKind};
+use replicarium_engine::check::{Metrics, Oracle as _, Repairs, ReplicaLag};
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::{Event, EventKind};
 
 use super::{Checked, Trace, same, same_times};
 

@@ -1,8 +1,8 @@
 //! Outcomes, availability, throughput, latency, gaps, and stale and corrupt reads.
 
-use replicarium::check::{Metrics, Operations};
-use replicarium::sim::{FileId, NodeId, Span, Time};
-use replicarium::world::{Event, EventKind, OperationKind};
+use replicarium_engine::check::{Metrics, Operations};
+use replicarium_engine::sim::{FileId, NodeId, Span, Time};
+use replicarium_engine::world::{Event, EventKind, OperationKind};
 
 use super::{Checked, Trace, same, same_times};
 

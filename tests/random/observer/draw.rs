@@ -1,9 +1,9 @@
 //! Draws a whole scenario: a design, a data type, requests and faults.
 
-use replicarium::replication::Edit;
-use replicarium::session::TimedCommand;
-use replicarium::sim::{ClientId, Content, LinkQuality, NodeId, ServerId, Span, Stream, Time};
-use replicarium::world::{BackupAction, Command, Direction, FileRequest, Placement, ReadFrom};
+use replicarium_engine::replication::Edit;
+use replicarium_engine::sim::{ClientId, Content, LinkQuality, NodeId, ServerId, Span, Stream, Time};
+use replicarium_engine::world::{BackupAction, Command, Direction, FileRequest, Placement, ReadFrom};
+use replicarium_scenario::TimedCommand;
 
 use super::FILE;
 use crate::options::pick;

@@ -15,10 +15,11 @@ mod verdicts;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use replicarium::client::Outcome;
-use replicarium::session::{Scenario, Session, TimedCommand};
-use replicarium::sim::{ClientId, OperationId, Purpose, ServerId, Span, Streams, Time};
-use replicarium::world::{Command, FileRequest};
+use replicarium_engine::client::Outcome;
+use replicarium_engine::sim::{ClientId, OperationId, Purpose, ServerId, Span, Streams, Time};
+use replicarium_engine::world::{Command, FileRequest};
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use self::draw::{ACTIVE_UNITS, DataType};

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::client::Outcome;
-use replicarium::replication::{Copy, Edit};
-use replicarium::session::{Session, Subject};
-use replicarium::sim::{EventId, OperationId};
-use replicarium::world::{EventKind, FileRequest, OperationKind};
+use replicarium_engine::client::Outcome;
+use replicarium_engine::replication::{Copy, Edit};
+use replicarium_engine::sim::{EventId, OperationId};
+use replicarium_engine::world::{EventKind, FileRequest, OperationKind};
+use replicarium_session::{Session, Subject};
 
 use super::draw::{DataType, read};
 

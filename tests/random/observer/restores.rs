@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use replicarium::check::Verdict;
-use replicarium::sim::{Purpose, Span, Streams};
-use replicarium::world::{BackupStatus, Command, FileRequest};
+use replicarium_engine::sim::{Purpose, Span, Streams};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{BackupStatus, Command, FileRequest};
 
 use super::model::Value;
 use super::verdicts::{Checked, require};

@@ -1,12 +1,14 @@
 //! Holds the verdict of each tool to what the observer sees.
 
-use replicarium::check::{Claim, Verdict};
-use replicarium::consistency::{Answer, Level};
-use replicarium::session::{
-    Audit, AuditSettings, CauseSearch, Comparison, Contender, Fault, Measure, TimedCommand, Trouble, WritesInFlight,
+use replicarium_consistency::{Answer, Level};
+use replicarium_engine::check::Claim;
+use replicarium_engine::sim::{Purpose, Streams, Time};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, FileRequest};
+use replicarium_scenario::TimedCommand;
+use replicarium_session::analysis::{
+    Audit, AuditSettings, CauseSearch, Comparison, Contender, Fault, Measure, Trouble, WritesInFlight,
 };
-use replicarium::sim::{Purpose, Streams, Time};
-use replicarium::world::{Command, FileRequest};
 
 use super::draw::DataType;
 use super::model::Operation;
@@ -70,9 +72,10 @@ fn judge_and_metrics(run: &Run) -> Checked {
         (Answer::No | Answer::Unknown, true) => return failure("anomaly-is-real", report.sentence()),
         _ => {}
     }
-    let stale =
-        seen.reads_from(replicarium::sim::OperationId(0)).filter(|read| seen.missed_by(read).next().is_some()).count()
-            as u64;
+    let stale = seen
+        .reads_from(replicarium_engine::sim::OperationId(0))
+        .filter(|read| seen.missed_by(read).next().is_some())
+        .count() as u64;
     let metrics = run.session.metrics();
     let counted = metrics.stale_reads + metrics.corrupt_reads;
     require(counted >= stale, "stale-reads-are-counted", || format!("{stale} reads are stale, and {counted} count"))

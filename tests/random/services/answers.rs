@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use replicarium::ServiceVerdict;
-use replicarium::sim::{OperationId, Span};
-use replicarium::world::{EventKind, OperationKind, World};
+use replicarium_engine::sim::{OperationId, Span};
+use replicarium_engine::world::{EventKind, OperationKind, World};
 
 /// Longer than a failover, the replacement of an instance, and the time in which a story's queues fill or drain.
 pub const SETTLING: Span = Span::from_millis(5_000);

@@ -7,10 +7,12 @@ mod story;
 use std::sync::Arc;
 
 use replicarium::ServiceVerdict;
-use replicarium::check::{ServiceRecovery, ServiceRow};
-use replicarium::session::{Remedies, Scenario, Session};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::{Command, World};
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::ledger::{ServiceRecovery, ServiceRow};
+use replicarium_engine::world::{Command, World};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+use replicarium_session::analysis::Remedies;
 
 use self::answers::{Answers, SETTLING};
 use super::seeds::number_from_environment;

@@ -6,11 +6,12 @@ mod specification;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium::check::Oracle as _;
-use replicarium::replication::Edit;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, FileId, OperationId, ServerId, Span, Stream};
-use replicarium::world::{EventKind, FileRequest, Placement};
+use replicarium_engine::check::Oracle as _;
+use replicarium_engine::replication::Edit;
+use replicarium_engine::sim::{Content, FileId, OperationId, ServerId, Span, Stream};
+use replicarium_engine::world::{EventKind, FileRequest, Placement};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::leaderless::{draft, has_all_faults, sections};

@@ -6,10 +6,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crdts::{CmRDT as _, CvRDT as _, List, MVReg, Orswot, PNCounter, list};
-use replicarium::replication::Edit;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{ClientId, Content, Purpose, ServerId, Span, Stream, Streams};
-use replicarium::world::{Command, FileRequest, Placement, ReadFrom};
+use replicarium_engine::replication::Edit;
+use replicarium_engine::sim::{ClientId, Content, Purpose, ServerId, Span, Stream, Streams};
+use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 
 use super::{letter, values};
 use crate::depth::count;

@@ -147,12 +147,11 @@ pub struct Identity<Settings> {
 /// A protocol does no I/O. Each input pushes effects for the engine to carry out, so a test can drive it by hand:
 ///
 /// ```
-/// # use replicarium_engine as replicarium;
-/// use replicarium::replication::one_copy::{OneCopy, OneCopyDisk};
-/// use replicarium::replication::{
+/// use replicarium_engine::replication::one_copy::{OneCopy, OneCopyDisk};
+/// use replicarium_engine::replication::{
 ///     Answer, Change, ControlPolicy, Effect, Identity, Incarnation, Out, Protocol, Request, WriteId,
 /// };
-/// use replicarium::sim::{ClientId, FileId, NodeId, OperationId, ServerId, Time};
+/// use replicarium_engine::sim::{ClientId, FileId, NodeId, OperationId, ServerId, Time};
 ///
 /// let (server, incarnation) = (ServerId(1), Incarnation { disk: 1, start: 1 });
 /// let identity = Identity { server, incarnation, control: ControlPolicy::default(), settings: () };

@@ -1,7 +1,7 @@
 //! The command that release c4c281b3 added: the takeover of one file.
 
-use replicarium::sim::ServerId;
-use replicarium::world::Command;
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::Command;
 
 use super::RecordedRun;
 

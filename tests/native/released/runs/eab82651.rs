@@ -1,8 +1,8 @@
 //! The commands that release eab82651 added: edits, and the topology of sites.
 
-use replicarium::replication::{Edit, PolicyChange, SiteTopology, multi_primary};
-use replicarium::sim::{ClientId, ServerId};
-use replicarium::world::{Command, FileRequest};
+use replicarium_engine::replication::{Edit, PolicyChange, SiteTopology, multi_primary};
+use replicarium_engine::sim::{ClientId, ServerId};
+use replicarium_engine::world::{Command, FileRequest};
 
 use super::RecordedRun;
 

@@ -1,7 +1,7 @@
 //! Every command of release f00cbcb, with every variant of what a command contains.
 
-use replicarium::sim::{ClientId, Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, ZoneId};
-use replicarium::world::{Command, Direction, Placement, ReadFrom};
+use replicarium_engine::sim::{ClientId, Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, ZoneId};
+use replicarium_engine::world::{Command, Direction, Placement, ReadFrom};
 
 use super::RecordedRun;
 

@@ -1,9 +1,9 @@
 //! The commands that release fa610d4f added: every change of the policy, workloads and every kind of random fault.
 
-use replicarium::replication::primary_replica::{SettingChange, WhenShort};
-use replicarium::replication::{AckWhen, Acks, ControlChange, Detector, Failover, PolicyChange, chain};
-use replicarium::sim::{ClientId, Span};
-use replicarium::world::{Command, RandomFault, RandomFaultKind};
+use replicarium_engine::replication::primary_replica::{SettingChange, WhenShort};
+use replicarium_engine::replication::{AckWhen, Acks, ControlChange, Detector, Failover, PolicyChange, chain};
+use replicarium_engine::sim::{ClientId, Span};
+use replicarium_engine::world::{Command, RandomFault, RandomFaultKind};
 
 use super::RecordedRun;
 

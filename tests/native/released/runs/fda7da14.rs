@@ -1,9 +1,9 @@
 //! The commands that release fda7da14 added: those for backups, crashes of a process, forced configurations and the
 //! options of one operation.
 
-use replicarium::replication::{AckWhen, Acks, OperationOptions, QuorumSize};
-use replicarium::sim::{ClientId, Content, DiskCondition, ServerId, Span};
-use replicarium::world::{BackupAction, Command, FileRequest, Placement, ReadFrom};
+use replicarium_engine::replication::{AckWhen, Acks, OperationOptions, QuorumSize};
+use replicarium_engine::sim::{ClientId, Content, DiskCondition, ServerId, Span};
+use replicarium_engine::world::{BackupAction, Command, FileRequest, Placement, ReadFrom};
 
 use super::RecordedRun;
 

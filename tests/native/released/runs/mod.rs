@@ -11,7 +11,7 @@ pub mod r444882f7;
 pub mod r44d605f6;
 pub mod r869d3d05;
 
-use replicarium::world::Command;
+use replicarium_engine::world::Command;
 
 /// The time from the start of a run to its first command, between two commands, and from the last one to its end.
 pub const STEP_MS: u64 = 100;

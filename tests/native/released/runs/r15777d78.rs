@@ -1,6 +1,6 @@
 //! The command that release 15777d78 added, in each scenario that got a new revision.
 
-use replicarium::world::Command;
+use replicarium_engine::world::Command;
 
 use super::RecordedRun;
 

@@ -1,8 +1,8 @@
 //! The commands that release 3faa378b added: those for services, with every option.
 
-use replicarium::client::ReadTarget;
-use replicarium::sim::ServerId;
-use replicarium::world::{Command, ServiceOption};
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::{Command, ServiceOption};
 
 use super::RecordedRun;
 

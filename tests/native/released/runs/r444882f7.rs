@@ -1,7 +1,7 @@
 //! The commands that release 444882f7 added: adjustable files, and changes to their copies.
 
-use replicarium::sim::{Content, ServerId};
-use replicarium::world::{Command, CopyCount, FirstCopies, Placement};
+use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::world::{Command, CopyCount, FirstCopies, Placement};
 
 use super::RecordedRun;
 

@@ -1,8 +1,8 @@
 //! The commands that release 44d605f6 added: those for Raft and the leaderless protocols, and their changes of policy.
 
-use replicarium::replication::{ControlChange, PolicyChange, erasure, quorum, raft};
-use replicarium::sim::{ClientId, Content, ServerId};
-use replicarium::world::{Command, FileRequest, Placement, ReadFrom};
+use replicarium_engine::replication::{ControlChange, PolicyChange, erasure, quorum, raft};
+use replicarium_engine::sim::{ClientId, Content, ServerId};
+use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 
 use super::RecordedRun;
 

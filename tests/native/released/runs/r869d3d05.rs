@@ -1,7 +1,7 @@
 //! The command that release 869d3d05 added: the restore of one file.
 
-use replicarium::sim::Span;
-use replicarium::world::Command;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::Command;
 
 use super::RecordedRun;
 

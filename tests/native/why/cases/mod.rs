@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use replicarium::check::Verdict;
-use replicarium::session::{
-    CauseSearch, Comparison, Contender, Explanation, Fulfilment, Measure, Remedies, RemediesFound, Scenario, Session,
-    Side, Trouble, WhyError,
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_scenario::Scenario;
+use replicarium_session::analysis::{
+    CauseSearch, Comparison, Contender, Explanation, Measure, Remedies, RemediesFound, Side, Trouble, WhyError,
 };
-use replicarium::sim::Span;
+use replicarium_session::{Fulfilment, Session};
 
 use super::texts::{FILE, at, lines, run_text, write_a};
 use super::{causes, explained, remedy};

@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use replicarium::ServiceVerdict;
-use replicarium::session::{
-    Audit, AuditFindings, AuditSettings, Fulfilment, Harm, Remedies, Scenario, Search, SearchError, SearchGoal,
-    SearchRemedy, SearchResult, SearchSettings, Session, Trouble,
+use replicarium_engine::sim::Span;
+use replicarium_scenario::Scenario;
+use replicarium_session::analysis::{
+    Audit, AuditFindings, AuditSettings, Harm, Remedies, Search, SearchError, SearchGoal, SearchRemedy, SearchResult,
+    SearchSettings, Trouble,
 };
-use replicarium::sim::Span;
+use replicarium_session::{Fulfilment, Session};
 
 use super::failed_calls;
 
@@ -260,7 +262,7 @@ fn a_scenario_names_the_field_of_a_wrong_service() {
 
 #[test]
 fn each_command_is_written_as_it_is_read() {
-    use replicarium::session::{command_from_text, command_text};
+    use replicarium_scenario::{command_from_text, command_text};
     for text in [
         r#"add_service = { service = "web", instances = 2, servers = ["S2"], mode = "active-active", reads = "a", read_from = "nearest", capacity = 5, queue = 0 }"#,
         r#"set_service = { service = "web", reads = "", capacity = "unlimited" }"#,

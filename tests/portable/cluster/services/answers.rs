@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use replicarium::consistency::{Answer, Level};
-use replicarium::session::{command_from_text, command_text};
 use replicarium::{Cluster, ErrorKind, ServiceOptions};
+use replicarium_consistency::{Answer, Level};
+use replicarium_scenario::{command_from_text, command_text};
 
 use super::{Outcome, design, failure, reader, replay, seconds, shared, with_file, with_service};
 

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium::session::{Fulfilment, Scenario, Session};
 use replicarium::{ErrorKind, ServiceVerdict};
+use replicarium_scenario::Scenario;
+use replicarium_session::{Fulfilment, Session};
 
 use super::{Outcome, failure, reader, with_service};
 

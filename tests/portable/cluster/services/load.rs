@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use replicarium::sim::{OperationId, Span, Time};
-use replicarium::world::{EventKind, OperationKind};
 use replicarium::{Cluster, Error, ServiceOptions, ServiceVerdict};
+use replicarium_engine::sim::{OperationId, Span, Time};
+use replicarium_engine::world::{EventKind, OperationKind};
 
 use super::{Outcome, failed_calls, seconds, shared, with_service};
 

@@ -10,8 +10,8 @@ mod verdicts;
 
 use std::time::Duration;
 
-use replicarium::session::Session;
 use replicarium::{Cluster, Error, ErrorKind, ServiceOptions, ServiceVerdict};
+use replicarium_session::Session;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{Outcome, PROTOCOLS, design, failure, replay, with_file};

@@ -1,9 +1,10 @@
 //! Verdicts in the cases that the random stories of `tests/random/services` reach rarely, or never.
 
 use replicarium::ServiceVerdict;
-use replicarium::check::ServiceRow;
-use replicarium::session::{Session, command_from_line};
-use replicarium::sim::{ClientId, ServerId, Span};
+use replicarium_engine::sim::{ClientId, ServerId, Span};
+use replicarium_engine::world::ledger::ServiceRow;
+use replicarium_scenario::command_from_line;
+use replicarium_session::Session;
 
 use super::analyses::{run, scenario};
 use super::failed_calls;

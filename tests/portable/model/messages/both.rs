@@ -1,8 +1,8 @@
 //! The same commands for a primary with its replicas and for a chain.
 
-use replicarium::replication::ProtocolKind;
-use replicarium::sim::Span;
-use replicarium::world::{Command, Placement, ReadFrom, WorldSettings};
+use replicarium_engine::replication::ProtocolKind;
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::{Command, Placement, ReadFrom, WorldSettings};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::super::lab::{Lab, S1, S2, S3};

@@ -1,8 +1,8 @@
 //! What only a chain does.
 
-use replicarium::replication::chain::SettingChange;
-use replicarium::replication::{PolicyChange, ProtocolKind};
-use replicarium::world::{Command, Placement, ReadFrom};
+use replicarium_engine::replication::chain::SettingChange;
+use replicarium_engine::replication::{PolicyChange, ProtocolKind};
+use replicarium_engine::world::{Command, Placement, ReadFrom};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::super::lab::{Lab, S1, S2};

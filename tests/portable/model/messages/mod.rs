@@ -5,9 +5,9 @@ mod both;
 mod chain;
 mod primary_replica;
 
-use replicarium::replication::ProtocolKind;
-use replicarium::sim::{Latency, NodeId, Span};
-use replicarium::world::{Command, Event, EventKind, MessageKind, WorldSettings};
+use replicarium_engine::replication::ProtocolKind;
+use replicarium_engine::sim::{Latency, NodeId, Span};
+use replicarium_engine::world::{Command, Event, EventKind, MessageKind, WorldSettings};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{Lab, S2};

@@ -1,9 +1,9 @@
 //! What only a primary and its replicas do.
 
-use replicarium::replication::primary_replica::{SettingChange, WhenShort};
-use replicarium::replication::{AckWhen, Acks, PolicyChange};
-use replicarium::sim::Span;
-use replicarium::world::{Command, Placement};
+use replicarium_engine::replication::primary_replica::{SettingChange, WhenShort};
+use replicarium_engine::replication::{AckWhen, Acks, PolicyChange};
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::{Command, Placement};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::super::lab::{COORDINATOR, S1, S2, S3};
