@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { DESKTOP, PHONE, onEach, withLab } from "../site/lab.mjs";
-import { IDLE } from "./engine.mjs";
+import { IDLE, scenario } from "./engine.mjs";
 
 async function chooseProtocol(lab, name) {
   await lab.click("policy-open");
@@ -47,7 +47,7 @@ test("every section passes axe, arrows change a value, and Escape asks before di
 test("the protocol is chosen with its own settings and applied by a rerun", () => onEach([DESKTOP, PHONE], IDLE, async (lab) => {
   // This scenario sets rules that a chain does not have.
   await lab.openExample("ack-one");
-  await lab.locate("[data-testid=undo]:enabled");
+  await lab.until((title) => document.title.includes(title), "the example opens", scenario("ack-one").title);
   for (const [name, own, other] of [["chain", "in-flight", "acks"], ["primary-replica", "acks", "in-flight"]]) {
     await chooseProtocol(lab, name);
     await lab.find(`set-protocol-${own}`);
