@@ -1,5 +1,6 @@
 // The browser's copy of a student's whole record, which restores what a platform has lost, overwritten or truncated.
-// It is in IndexedDB, because Moodle clears the local storage of its origin.
+
+import { objectStore } from "./database.js";
 
 /** @typedef {import("./record.js").Record} PlatformRecord */
 
@@ -10,36 +11,10 @@
  * @property {string} text
  */
 
-const DATABASE = "replicarium-platform-records";
-const STORE = "copies";
 const INDEX = "owner";
-/** A database that doesn't answer must not keep the assignment from starting. */
-const TIMEOUT_MS = 10_000;
-
-/**
- * Runs one transaction, and returns the result of the request that `act` returns.
- *
- * @template T
- * @param {(store: IDBObjectStore) => IDBRequest<T>} act
- * @returns {Promise<T>}
- */
-function transact(act) {
-  return new Promise((resolve, reject) => {
-    setTimeout(reject, TIMEOUT_MS);
-    const opening = indexedDB.open(DATABASE, 1);
-    opening.onupgradeneeded = () => {
-      opening.result.createObjectStore(STORE, { keyPath: "id", autoIncrement: true }).createIndex(INDEX, INDEX);
-    };
-    opening.onerror = reject;
-    opening.onsuccess = () => {
-      const transaction = opening.result.transaction(STORE, "readwrite");
-      const request = act(transaction.objectStore(STORE));
-      transaction.oncomplete = () => resolve(request.result);
-      transaction.onabort = reject;
-      opening.result.close();
-    };
-  });
-}
+const transact = objectStore("replicarium-platform-records", "copies", (database, name) => {
+  database.createObjectStore(name, { keyPath: "id", autoIncrement: true }).createIndex(INDEX, INDEX);
+});
 
 /**
  * A tab replaces only the copies that it has merged or written, so that even an outdated tab destroys no work. A scope

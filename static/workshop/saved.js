@@ -1,5 +1,6 @@
 // What the browser keeps for each exercise. Format version 1.
 
+import { backUpDraft, restoreDrafts } from "./backup.js";
 import { task } from "./course.js";
 import { requestPersistence } from "./persistence.js";
 import { canOffer, draftKey } from "./storage-keys.js";
@@ -11,6 +12,10 @@ import { ensureStudentId, isAnonymous, platformFrame, studentId } from "./studen
  * @property {string[]} earlier code that other code has replaced, newest first
  * @property {{ title: string, link: string }[]} tests the search's finds
  */
+
+if (platformFrame) {
+  await restoreDrafts().catch(console.info);
+}
 
 /** An unknown student's code is not stored, because the next student would get it. */
 const canStore = () => !platformFrame || Boolean(studentId());
@@ -103,6 +108,9 @@ export function write(id, changes) {
   }
   try {
     localStorage.setItem(keyOf(id), text);
+    if (platformFrame) {
+      backUpDraft(keyOf(id), text).catch(console.info);
+    }
     if (isAnonymous) {
       rememberId();
     }

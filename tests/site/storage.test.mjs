@@ -95,6 +95,21 @@ for (const [platform, open] of Object.entries(PLATFORMS)) {
   });
 }
 
+test("a student's code outlives a platform that clears the local storage, as Moodle does", async () => {
+  const open = PLATFORMS["SCORM 1.2"];
+  const page = await sharedBrowser();
+  await addToStarter(page, await open(page, "A"), "written by A");
+  const backedUp = () => page.evaluate(async () => {
+    const { objectStore } = await import("/site/embed/database.js");
+    return JSON.stringify(await objectStore("replicarium-workshop-drafts", "drafts")((store) => store.getAll()));
+  });
+  await until(async () => (await backedUp()).includes("written by A"), "the draft has its second copy");
+  await page.evaluate(() => localStorage.clear());
+  await says(editorOf(await open(page, "A")), /written by A/);
+  assert.doesNotMatch(await offersOf(await open(page, "B")), /written by A/);
+  await page.context().close();
+});
+
 test("without an ID, the state brings a student's draft back, and an earlier draft is only offered", async () => {
   const page = await sharedBrowser();
   await addToStarter(page, await embed(page, ""), "written by A");
