@@ -69,7 +69,7 @@ test("a message travels across the table, frame by frame", async () => {
   await page.context().close();
 });
 
-test("a file from the computer enters a link only if its box is ticked, also after a reload and in the lab", async () => {
+test("a file from the computer enters a link or a saved file only if its box is ticked, also after a reload and in the lab", async () => {
   const page = await visit(`${site.origin}/?student=S-4711`);
   await chooseFile(page, { name: "diary.txt", mimeType: "text/plain", buffer: Buffer.from("Dear diary") });
   await says(page.getByTestId("copy-S1-diary.txt"), /Dear diary/);
@@ -78,7 +78,14 @@ test("a file from the computer enters a link only if its box is ticked, also aft
   const link = page.getByTestId("share-link");
   const withheld = await link.inputValue();
   await assertAccessible(page);
+  const savedFile = async () => {
+    const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("share-file").click()]);
+    return readFileSync(await download.path(), "utf8");
+  };
+  assert.doesNotMatch(await savedFile(), /Dear diary/);
   await page.getByLabel("Include diary.txt from your computer").check();
+  await page.getByTestId("share-withheld").waitFor({ state: "detached" });
+  assert.match(await savedFile(), /Dear diary/);
   const included = await link.inputValue();
   await page.keyboard.press("Escape");
   await page.getByTestId("site-lab").click();

@@ -10,6 +10,7 @@ use replicarium_course::{Exercise, Field, Kind, Manuscript, Trial, is_test, name
 use replicarium_engine::replication::{Policy, PolicyChange};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
+use replicarium_player::privacy::{Redaction, private_texts};
 use replicarium_scenario::{Override, RUN_LIMIT, Scenario, TimedCommand, command_text, exact_span};
 use replicarium_session::Session;
 use replicarium_session::analysis::time_to_settle;
@@ -22,7 +23,7 @@ const BEFORE_FIRST: Span = Span::from_millis(30);
 /// Commands that a new break challenge allows, so that the list doesn't give the solution away.
 const USUAL: [&str; 6] = ["write", "read", "kill", "crash", "restart", "cut"];
 
-/// The lab's current run.
+/// The lab's current run, with filler in place of its private files, because an exercise is made for others.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct LabRun {
     pub(super) scenario: Arc<Scenario>,
@@ -33,6 +34,8 @@ pub(crate) struct LabRun {
     pub(super) now: Span,
     /// How long the cluster needs to react to a command.
     settling: Span,
+    /// The names of the private files.
+    pub(super) withheld: Vec<String>,
 }
 
 /// What the editor has filled in. A field that differs from this is the teacher's work.
@@ -65,16 +68,35 @@ struct Roles {
     tests: Vec<TimedCommand>,
 }
 
+/// A demo has the user's writes in its scenario.
+fn redacted(scenario: &Arc<Scenario>, redaction: &Redaction<'_>) -> Arc<Scenario> {
+    let source = redaction.source(&scenario.source);
+    if source == *scenario.source {
+        return scenario.clone();
+    }
+    Scenario::parse_with(&scenario.file_name(), &source, &scenario.overrides)
+        .and_then(|parsed| parsed.varied(scenario.variation))
+        .map_or_else(|_| scenario.clone(), Arc::new)
+}
+
 impl LabRun {
     pub(crate) fn new(session: &Session) -> Self {
         let start = session.start();
         let commands = session.commands().iter().filter(|timed| timed.at <= session.now());
+        let private = private_texts(session);
+        let redaction = Redaction::new(&private);
+        let imported = |timed: &TimedCommand| {
+            let mut timed = TimedCommand { at: Time::ZERO + timed.at.since(start.min(timed.at)), ..timed.clone() };
+            if let Some(content) = timed.command.content_mut() {
+                *content = redaction.content(content);
+            }
+            timed
+        };
         Self {
-            scenario: session.scenario().clone(),
+            scenario: redacted(session.scenario(), &redaction),
             seed: session.seed(),
-            commands: commands
-                .map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(start.min(timed.at)), ..timed.clone() })
-                .collect(),
+            commands: commands.map(imported).collect(),
+            withheld: private.iter().map(|file| file.name.clone()).collect(),
             now: session.now().since(start.min(session.now())),
             settling: time_to_settle(session.world()),
         }

@@ -2,6 +2,7 @@
 
 use replicarium_course::Kind;
 use replicarium_session::command_label;
+use replicarium_stage::words::{list, short_name};
 use yew::prelude::*;
 
 use super::edit::Input;
@@ -61,6 +62,7 @@ fn current_run(form: &Form<'_>, act: &Callback<Act>) -> Html {
     let leave = act.reform(|_: MouseEvent| Act::Course(CourseAct::Leave));
     let settings = lab_run.scenario.overrides.iter().map(|one| format!("{} = {}", one.key, one.value));
     let commands = &lab_run.commands;
+    let withheld: Vec<String> = lab_run.withheld.iter().map(|name| short_name(name)).collect();
     html! {
         <div key="at-hand" class="at-hand" data-testid="at-hand">
             <p key="what"><b>{ lab_run.scenario.title() }</b>{ format!(", seed {}, until {}", lab_run.seed, replicarium_engine::sim::Time::ZERO + lab_run.now) }</p>
@@ -77,6 +79,11 @@ fn current_run(form: &Form<'_>, act: &Callback<Act>) -> Html {
                 <p key="nothing">{ "You haven’t done anything in this run yet. Go to the lab, set up a situation, and press “Back to the editor” there." }</p>
             } else if commands.is_empty() && form.editor.draft().kind() == Kind::Break {
                 <p key="nothing">{ "This run has no actions of yours, so it gives no solution. Go to the lab and cause the failure yourself, for example with a server’s Kill button. A variation’s actions belong to the scenario." }</p>
+            }
+            if !lab_run.withheld.is_empty() {
+                <p key="withheld" data-testid="at-hand-withheld">
+                    { format!("Learners get filler for deleted files and for files from your computer: {}.", list(&withheld, withheld.len(), "files")) }
+                </p>
             }
             <div key="ways" class="button-row">
                 if form.editor.has_imported {

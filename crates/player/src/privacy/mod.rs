@@ -1,4 +1,4 @@
-//! The contents that enter a shared link only if the user chooses that: files from their disk, and deleted files.
+//! The contents that enter a link or a file for others only if the user chooses that: files from their disk, and deleted files.
 
 pub mod disk_files;
 mod redaction;
@@ -8,7 +8,7 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::{STAND_IN_ABOVE_BYTES, Session};
 
-pub use self::redaction::redacted_link;
+pub use self::redaction::{Redaction, redacted_link};
 use crate::demo::is_own;
 
 /// Why contents are private.
@@ -23,7 +23,8 @@ pub enum Reason {
 /// The versions of one file that are private for one reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PrivateFile {
-    pub(crate) name: String,
+    /// The file's name.
+    pub name: String,
     pub(crate) reason: Reason,
     contents: Vec<Content>,
 }
@@ -31,8 +32,20 @@ pub struct PrivateFile {
 /// The private files that the links of these runs would hold.
 #[must_use]
 pub fn private_files(sessions: &[&Session]) -> Vec<PrivateFile> {
+    // A link has only the size of a large file that a command wrote.
+    let fits_link = |content: &Content| content.size_bytes() <= STAND_IN_ABOVE_BYTES;
+    by_file(sessions.iter().flat_map(|session| private_writes(session, fits_link)))
+}
+
+/// The private text files of a run, whatever their size.
+#[must_use]
+pub fn private_texts(session: &Session) -> Vec<PrivateFile> {
+    by_file(private_writes(session, |content| str::from_utf8(content.bytes()).is_ok()).into_iter())
+}
+
+fn by_file(writes: impl Iterator<Item = Write>) -> Vec<PrivateFile> {
     let mut files: Vec<PrivateFile> = Vec::new();
-    for write in sessions.iter().flat_map(|session| private_writes(session)) {
+    for write in writes {
         let Some(reason) = write.reason else { continue };
         match files.iter_mut().find(|file| file.name == write.file && file.reason == reason) {
             Some(file) if file.contents.contains(&write.content) => {}
@@ -50,15 +63,14 @@ struct Write {
 }
 
 /// A demo and a search's finding have the user's writes in their scenario, and a demo's undone runs in its variations.
-fn private_writes(session: &Session) -> Vec<Write> {
+fn private_writes(session: &Session, is_carried: fn(&Content) -> bool) -> Vec<Write> {
     let scenario = session.scenario();
     let has_own_text = !scenario.is_built_in() && is_own(scenario);
     let plan = if has_own_text { scenario.plan.as_slice() } else { &[] };
     let mut writes = classified_writes(plan.iter().chain(&session.commands()[..session.given()]));
-    // A link has only the size of a large file that a command wrote.
     let planned = classified_writes(plan.iter()).len();
     let mut given = writes.split_off(planned);
-    given.retain(|write| write.content.size_bytes() <= STAND_IN_ABOVE_BYTES);
+    given.retain(|write| is_carried(&write.content));
     writes.append(&mut given);
     for number in (1..=scenario.tries.len()).filter(|_| has_own_text) {
         let Ok(varied) = scenario.varied(Some(number)) else { continue };

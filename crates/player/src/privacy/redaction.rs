@@ -1,4 +1,4 @@
-//! Replaces private contents in a link by filler of the same size, so that the run has the same events.
+//! Replaces private contents by filler of the same size, so that the run has the same events.
 
 use replicarium_engine::sim::Content;
 use replicarium_scenario::toml_string;
@@ -14,6 +14,34 @@ struct Replacement<'a> {
     filler: String,
 }
 
+/// Puts filler in place of the contents of some private files.
+pub struct Redaction<'a>(Vec<Replacement<'a>>);
+
+impl<'a> Redaction<'a> {
+    /// Withholds these files.
+    #[must_use]
+    pub fn new(withheld: &'a [PrivateFile]) -> Self {
+        let contents = withheld.iter().flat_map(|file| &file.contents);
+        let replacement = |(content, number)| Replacement { content, filler: filler(content, number) };
+        Self(contents.zip(1..).map(replacement).collect())
+    }
+
+    /// The filler for withheld contents, or else the contents themselves.
+    #[must_use]
+    pub fn content(&self, content: &Content) -> Content {
+        match self.0.iter().find(|one| one.content == content) {
+            Some(replacement) => Content::new(replacement.filler.as_bytes()),
+            None => content.clone(),
+        }
+    }
+
+    /// The text of a scenario without the withheld contents.
+    #[must_use]
+    pub fn source(&self, source: &str) -> String {
+        self.0.iter().fold(source.to_owned(), |source, one| one.apply(&source))
+    }
+}
+
 /// The link without the contents of these files.
 ///
 /// # Errors
@@ -22,15 +50,8 @@ pub fn redacted_link(link: &str, withheld: &[PrivateFile]) -> Result<String, Lin
     if withheld.is_empty() {
         return Ok(link.to_owned());
     }
-    let contents = withheld.iter().flat_map(|file| &file.contents);
-    let replacements: Vec<Replacement> =
-        contents.zip(1..).map(|(content, number)| Replacement { content, filler: filler(content, number) }).collect();
-    let redacted_content = |content: &Content| match replacements.iter().find(|one| one.content == content) {
-        Some(replacement) => Content::new(replacement.filler.as_bytes()),
-        None => content.clone(),
-    };
-    let redacted_source = |source: &str| replacements.iter().fold(source.to_owned(), |source, one| one.apply(&source));
-    rewrite_link(link, redacted_content, redacted_source)
+    let redaction = Redaction::new(withheld);
+    rewrite_link(link, |content: &Content| redaction.content(content), |source: &str| redaction.source(source))
 }
 
 /// The number keeps the versions of a file apart, even if they are short.

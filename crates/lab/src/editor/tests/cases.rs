@@ -1,5 +1,6 @@
 use replicarium_course::{Exercise, Field, Kind, Submission, grade};
-use replicarium_engine::sim::Time;
+use replicarium_engine::sim::{Content, Time};
+use replicarium_player::privacy::disk_files;
 use replicarium_player::view::run_controls::UndoStep;
 use replicarium_scenario::{TimedCommand, command_from_text};
 
@@ -255,4 +256,25 @@ fn a_change_that_could_not_be_opened_again_is_refused() {
     assert!(teacher.editor.status.as_ref().unwrap().text.contains("at most 256 KiB"));
     teacher.reopen();
     assert_eq!(teacher.manuscript().said("title"), "Mine");
+}
+
+#[test]
+fn an_imported_run_has_typed_texts_but_no_file_from_the_disk_and_no_deleted_one() {
+    let long = "A long secret. ".repeat(1_000);
+    let mut teacher = Teacher::new("free-play");
+    teacher.press(Message::Kind(Kind::Diagnose));
+    for text in ["A short secret", &long] {
+        disk_files::remember(&Content::new(text.as_bytes()));
+    }
+    teacher.visit_lab(|lab| {
+        let files = [("a", "A short secret"), ("b", long.as_str()), ("c", "A deleted secret"), ("d", "Buy milk")];
+        let writes = files.map(|(file, text)| format!("write = {{ file = '{file}', text = '{text}' }}"));
+        for command in writes.iter().map(String::as_str).chain(["delete = 'c'", KILL]) {
+            assert!(give(lab, command), "{command}");
+            play(lab, 100);
+        }
+    });
+    teacher.press(Message::Import);
+    let file = teacher.file();
+    assert!(file.contains("Buy milk") && file.contains("Not shared") && !file.contains("secret"), "{file}");
 }

@@ -1,4 +1,4 @@
-//! The checkboxes with which the user lets private files into a link.
+//! The checkboxes with which the user lets private files into a link or a file.
 
 use replicarium_stage::words::short_name;
 use yew::prelude::*;
@@ -16,12 +16,17 @@ pub(super) struct Props {
     pub(super) files: Vec<PrivateFile>,
     /// Draws the links, with the checkboxes among them.
     pub(super) draw: Callback<Choice, Html>,
+    /// Gets the included files, at first and after each change.
+    #[prop_or_default]
+    pub(super) on_include: Callback<Vec<PrivateFile>>,
 }
 
 /// Every file is withheld again when the dialog opens.
 #[component]
-pub(super) fn Consent(Props { files, draw }: &Props) -> Html {
+pub(super) fn Consent(Props { files, draw, on_include }: &Props) -> Html {
     let included = use_state(Vec::<PrivateFile>::new);
+    let on_include = on_include.clone();
+    use_effect_with(included.to_vec(), move |included| on_include.emit(included.clone()));
     let checkbox = |file: &PrivateFile| {
         let checked = included.contains(file);
         let mut toggled = included.to_vec();
@@ -46,7 +51,7 @@ pub(super) fn Consent(Props { files, draw }: &Props) -> Html {
     let checkboxes = html! {
         if !files.is_empty() {
             <div class="share-private" role="group" aria-label="Private files">
-                <p class="share-note">{ "Anyone with the link can read the files that you include. It has filler in place of the others." }</p>
+                <p class="share-note">{ "Your readers can read the files that you include, and get filler in place of the others." }</p>
                 { files.iter().map(checkbox).collect::<Html>() }
             </div>
         }

@@ -14,7 +14,7 @@ use super::consent::{Choice, Consent};
 use super::props::{Host, Page, Props};
 use crate::demo::snippet::{Site, Target};
 use crate::options::STORY_SERVERS_LIMIT;
-use crate::privacy::{private_files, redacted_link};
+use crate::privacy::{PrivateFile, private_files, redacted_link};
 use crate::view::copy_field::Field;
 
 pub(in crate::view) fn site() -> Site {
@@ -48,20 +48,26 @@ fn shared_link(session: &Session, choice: &Choice) -> Result<String, LinkError> 
 }
 
 /// The fields for a run as it is.
-pub(super) fn for_run(props: &Props, demo_controls: Html) -> Html {
+pub(super) fn for_run(props: &Props, demo_controls: Html, on_include: Callback<Vec<PrivateFile>>) -> Html {
     let files = private_files(&[&props.run.session]);
     let props = props.clone();
     let draw = Callback::from(move |choice| run_fields(&props, choice, demo_controls.clone()));
-    html! { <Consent {files} {draw} /> }
+    html! { <Consent {files} {draw} {on_include} /> }
 }
 
 /// The fields that share a run as a story with steps.
-pub(super) fn for_story(session: &Session, is_table: bool, props: &Props, demo_controls: Html) -> Html {
+pub(super) fn for_story(
+    session: &Session,
+    is_table: bool,
+    props: &Props,
+    demo_controls: Html,
+    on_include: Callback<Vec<PrivateFile>>,
+) -> Html {
     let files = private_files(&[session]);
     let session = session.clone();
     let props = props.clone();
     let draw = Callback::from(move |choice| story_fields(&session, is_table, &props, choice, demo_controls.clone()));
-    html! { <Consent {files} {draw} /> }
+    html! { <Consent {files} {draw} {on_include} /> }
 }
 
 fn run_fields(props: &Props, choice: Choice, demo_controls: Html) -> Html {
@@ -70,7 +76,9 @@ fn run_fields(props: &Props, choice: Choice, demo_controls: Html) -> Html {
     let host = *host;
     let link = match shared_link(session, &choice) {
         Ok(link) => link,
-        Err(error) => return html! { <>{ no_link(&error) }{ exports.clone() }{ demo_controls }</> },
+        Err(error) => {
+            return html! { <>{ no_link(&error) }{ choice.checkboxes }{ exports.clone() }{ demo_controls }</> };
+        }
     };
     let scenario = session.scenario();
     let is_example = scenario.is_built_in() && session.commands().is_empty() && session.seed() == scenario.seed;
@@ -110,7 +118,9 @@ fn run_fields(props: &Props, choice: Choice, demo_controls: Html) -> Html {
 fn story_fields(session: &Session, is_table: bool, props: &Props, choice: Choice, demo_controls: Html) -> Html {
     let link = match shared_link(session, &choice) {
         Ok(link) => link,
-        Err(error) => return html! { <>{ no_link(&error) }{ props.exports.clone() }{ demo_controls }</> },
+        Err(error) => {
+            return html! { <>{ no_link(&error) }{ choice.checkboxes }{ props.exports.clone() }{ demo_controls }</> };
+        }
     };
     let target = story(link.clone(), is_table);
     let fits = fits_story(session);

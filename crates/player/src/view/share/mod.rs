@@ -20,7 +20,7 @@ use super::copy_field::Field;
 pub fn draw(props: Props) -> Html {
     let key = props.page.title();
     let content = match props.page {
-        _ if props.host == Host::Exercise => links::for_run(&props, Html::default()),
+        _ if props.host == Host::Exercise => links::for_run(&props, Html::default(), Callback::noop()),
         Page::Caption | Page::Steps => html! { <editor::Editor {key} ..props /> },
         Page::Preview | Page::Share | Page::Handout => html! { <output::Output {key} ..props /> },
     };

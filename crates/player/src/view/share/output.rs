@@ -12,12 +12,14 @@ use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
 use crate::demo::library::Stored;
 use crate::demo::omission::Omission;
+use crate::privacy::{PrivateFile, Redaction, private_files};
 use crate::view::time_slice::{NextSlice, time_slice};
 
 pub(super) enum Message {
     Slice,
     ToggleSteps,
     ToggleTable,
+    Include(Vec<PrivateFile>),
     Save,
 }
 
@@ -34,6 +36,8 @@ pub(super) struct Output {
     wants_steps: bool,
     /// Whether readers see the table; none if it can't show this run.
     is_table: Option<bool>,
+    /// The private files that the user has ticked.
+    included: Vec<PrivateFile>,
     status: String,
 }
 
@@ -69,6 +73,7 @@ impl Component for Output {
             left_out: draft.steps.iter().filter(|step| step.problem(&run).is_some()).count(),
             wants_steps: true,
             is_table,
+            included: Vec::new(),
             status: String::new(),
         }
     }
@@ -92,14 +97,13 @@ impl Component for Output {
                 self.result = None;
                 self.next = Some(next_slice(ctx));
             }
+            Message::Include(files) => self.included = files,
             Message::Save => {
                 let Some(Ok(export)) = &self.result else { return false };
                 let scenario = export.session.scenario();
                 let name = scenario.file_name();
-                self.status = match download(
-                    &name,
-                    Blob::new_with_options(&*export.session.scenario_toml(), Some("application/toml")),
-                ) {
+                let text = Redaction::new(&self.withheld(export)).source(&export.session.scenario_toml());
+                self.status = match download(&name, Blob::new_with_options(text.as_str(), Some("application/toml"))) {
                     Some(()) => format!("Saved {name}."),
                     None => format!("The browser can't save {name}."),
                 };
@@ -132,7 +136,7 @@ impl Component for Output {
             _ => html! {
                 <>
                     { self.step_warnings() }
-                    <div class="sharing">{ self.links(props, self.summary(ctx)) }</div>
+                    <div class="sharing">{ self.links(ctx) }</div>
                     { self.file(ctx) }
                 </>
             },
@@ -147,6 +151,12 @@ impl Output {
 
     fn story(&self) -> Option<&Export> {
         self.export().filter(|export| export.is_story)
+    }
+
+    fn withheld(&self, export: &Export) -> Vec<PrivateFile> {
+        let is_included =
+            |file: &PrivateFile| self.included.iter().any(|one| one.name == file.name && one.reason == file.reason);
+        private_files(&[&export.session]).into_iter().filter(|file| !is_included(file)).collect()
     }
 
     fn table_switch(&self, ctx: &Context<Self>) -> Option<Html> {
@@ -176,14 +186,17 @@ impl Output {
         }
     }
 
-    fn links(&self, props: &Props, demo_controls: Html) -> Html {
+    fn links(&self, ctx: &Context<Self>) -> Html {
+        let props = ctx.props();
+        let demo_controls = self.summary(ctx);
+        let on_include = ctx.link().callback(Message::Include);
         match self.story() {
             Some(story) if self.wants_steps => {
-                html! { <key="links">{ replaced_contents(story) }{ links::for_story(&story.session, self.is_table == Some(true), props, demo_controls) }</> }
+                html! { <key="links">{ replaced_contents(story) }{ links::for_story(&story.session, self.is_table == Some(true), props, demo_controls, on_include) }</> }
             }
             // A link that was copied now would lack the steps.
             None if self.result.is_none() && self.steps > self.left_out => demo_controls,
-            _ => html! { <key="links"><></>{ links::for_run(props, demo_controls) }</> },
+            _ => html! { <key="links"><></>{ links::for_run(props, demo_controls, on_include) }</> },
         }
     }
 
@@ -229,6 +242,9 @@ impl Output {
             <div class="share-file">
                 <p>{ place }</p>
                 <p class="share-note">{ contents }</p>
+                if !self.withheld(export).is_empty() {
+                    <p class="share-warning" data-testid="share-withheld">{ "It has filler in place of the private files that you haven't included above." }</p>
+                }
                 { for export.omissions.iter().map(|omission| html! { <p class="share-warning" data-testid="share-omission">{ omission.to_string() }</p> }) }
                 <div class="share-row">
                     <button type="button" data-testid="share-file" onclick={ctx.link().callback(|_| Message::Save)}>{ "Save the file" }</button>
