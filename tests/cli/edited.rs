@@ -106,7 +106,13 @@ fn a_saved_file_is_refused_after_an_edit_but_not_after_a_change_of_its_name_or_s
         for row in rows("kept", "lose-an-ok", &[saved.to_owned(), respelled, renamed]) {
             assert_eq!([&row["grade"]["score"], &row["tries"]], [3, 2], "{row}");
         }
-        let edits = [("revision = 2", "revision = 1"), ("tries = 2", "tries = 1"), ("+d6fe5159", ""), ("S1", "S2")];
+        let edits = [
+            ("revision = 2", "revision = 1"),
+            ("tries = 2", "tries = 1"),
+            ("+d6fe5159", ""),
+            ("S1", "S2"),
+            ("checksum =", "# checksum ="),
+        ];
         for row in rows("refused", "lose-an-ok", &edits.map(|(from, to)| saved.replace(from, to))) {
             assert_mentions(&row["error"], "was edited after it was saved");
         }

@@ -114,7 +114,8 @@ fn check_variant(
             bail!("it is the variant of the ID {}, but this student's ID is {}", quoted(typed), quoted(known[0]))
         }
         None => bail!(
-            "it is not this student's variant (seed {}); open the exercise with the assignment's link",
+            "it is not this student's variant (seed {}); check that --assignment-key is spelled as in the assignment's \
+             link, and that the student used that link",
             submission.seed
         ),
     }

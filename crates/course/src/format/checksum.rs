@@ -26,7 +26,11 @@ pub(crate) fn verify(source: &str, claimed: Option<&str>) -> Result<(), Problem>
     if claimed.is_none() || claimed == checksum(source).as_deref() {
         return Ok(());
     }
-    Err(Problem::new(KEY, "the file was edited after it was saved; save it again on the page"))
+    Err(edited())
+}
+
+pub(crate) fn edited() -> Problem {
+    Problem::new(KEY, "the file was edited after it was saved; save it again on the page")
 }
 
 fn checksum(text: &str) -> Option<String> {

@@ -86,8 +86,10 @@ impl CourseSubmission {
     /// If it has no answer to the exercise, or a damaged one.
     pub fn submission(&self, file: &str, exercise: &Exercise) -> Result<(Submission, Provenance), ExerciseError> {
         self.submissions(file, &exercise.id, &|_| exercise).next().unwrap_or_else(|| {
+            let others = self.ids().take(3).collect::<Vec<_>>().join(", ");
+            let found = if others.is_empty() { String::new() } else { format!(", although the file answers {others}") };
             let message =
-                format!("the answer to {} is missing; open the exercise, and save the file again", exercise.id);
+                format!("the answer to {} is missing{found}; open the exercise, and save the file again", exercise.id);
             Err(ExerciseError::Foreign { file: file.to_owned(), message })
         })
     }

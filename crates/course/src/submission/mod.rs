@@ -177,6 +177,10 @@ impl Submission {
             follows_other_id: form.follows_other_id,
             lacks_checksum: form.checksum.is_none(),
         };
+        // Only the page writes both of these, and it always adds a checksum.
+        if form.checks.is_some() && provenance.tries.is_some() && provenance.lacks_checksum {
+            return Err(locate(checksum::edited()));
+        }
         if form.checks.is_none() && submission.may_be_from_earlier_page(&provenance) {
             submission.depth = Depth::Partial;
         }
