@@ -140,7 +140,9 @@ impl Lab {
         }
         if initial.is_restored {
             lab.runs.changed(out);
-            out.info("Your run was restored after the reload.");
+            if !lab.awaits_course {
+                out.info("Your run was restored after the reload.");
+            }
         }
         let retry = Retry::take();
         if retry == Retry::Choice {
