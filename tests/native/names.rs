@@ -76,7 +76,8 @@ fn a_name_works_wherever_an_id_does() {
     let plain = "version = 2\n[cluster]\nzones = [\"A\", \"A\", \"B\"]\n[[clients]]\nzone = \"B\"\n";
     let named = parse(&format!("{CLUSTER}{PLAN}")).unwrap();
     for other in [format!("{CLUSTER}{with_ids}"), format!("{plain}{with_ids}")] {
-        assert_eq!(Scenario { source: named.source.clone(), ..parse(&other).unwrap() }, named);
+        let presentation = named.presentation.clone();
+        assert_eq!(Scenario { source: named.source.clone(), presentation, ..parse(&other).unwrap() }, named);
     }
     assert_eq!(named.presentation.steps, parse(&format!("{plain}{with_ids}")).unwrap().presentation.steps);
     assert_eq!(named.presentation.names, named.names());

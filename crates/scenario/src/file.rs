@@ -25,7 +25,7 @@ use crate::sections::durability::DurabilityForm;
 use crate::sections::expect::ExpectForm;
 use crate::sections::plan::AtForm;
 use crate::sections::seed::Seed;
-use crate::sections::service::{DeclaredService, ServiceForm};
+use crate::sections::service::ServiceForm;
 use crate::sections::step::{StepForm, steps};
 use crate::sections::tries::{TryForm, TryNumber, VARIATION};
 use crate::syntax::document::{self, Document, Override};
@@ -354,7 +354,6 @@ impl ScenarioForm {
             |command: &Command| command.targets_coordinator() || matches!(command, Command::AddService { .. });
         let settings = self.settings(planned.any(|timed| needs_coordinator(&timed.command)))?;
         let chaos = self.chaos.as_ref().map(|form| form.chaos(&settings, until)).transpose()?;
-        let declared = |form: &ServiceForm| DeclaredService { name: form.name.clone(), commands: form.commands() };
         Ok(Scenario {
             slug: slug(file.name),
             title: self.title.clone().unwrap_or_else(|| slug(file.name)),
@@ -371,7 +370,7 @@ impl ScenarioForm {
             tries,
             variation: on,
             backups: Vec::new(),
-            services: self.services.iter().map(declared).collect(),
+            services: self.services.iter().map(ServiceForm::declared).collect(),
             workload_files: self.workload_files.clone(),
             presentation: Presentation::default(),
             version: self.version.0,

@@ -195,7 +195,7 @@ impl Scenario {
     /// The commands that set up its services once its files are written.
     #[must_use]
     pub fn service_commands(&self) -> Vec<Command> {
-        self.services.iter().flat_map(|service| &service.commands).cloned().collect()
+        self.services.iter().flat_map(DeclaredService::commands).collect()
     }
 
     /// The names in its `[[services]]`, in their order.

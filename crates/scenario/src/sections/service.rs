@@ -117,8 +117,33 @@ pub(crate) struct TrafficForm {
 pub struct DeclaredService {
     /// Its name.
     pub name: String,
+    /// The number of its instances. Without one, it has an instance on each of its `servers` from the start.
+    pub instances: Option<u8>,
+    /// The servers that it names.
+    pub servers: Option<Vec<ServerId>>,
+    /// The options that it states.
+    pub options: Vec<ServiceOption>,
+    /// Its traffic.
+    pub calls_per_second: Option<u32>,
+}
+
+impl DeclaredService {
     /// The commands that set it up.
-    pub commands: Vec<Command>,
+    pub(crate) fn commands(&self) -> Vec<Command> {
+        let service = || self.name.clone();
+        let mut options = self.options.clone();
+        let setup = if self.instances.is_none() && self.servers.is_some() {
+            options.retain(|option| !matches!(option, ServiceOption::Mode(_)));
+            (!options.is_empty()).then(|| Command::SetService { service: service(), options })
+        } else {
+            let instances = self.instances.unwrap_or(1);
+            let servers = self.servers.clone().unwrap_or_default();
+            Some(Command::AddService { service: service(), instances, servers, options })
+        };
+        let traffic =
+            self.calls_per_second.map(|calls_per_second| Command::SetTraffic { service: service(), calls_per_second });
+        setup.into_iter().chain(traffic).collect()
+    }
 }
 
 fn ids(servers: &[ServerName]) -> Vec<ServerId> {
@@ -132,20 +157,14 @@ impl ServiceForm {
         Some(ServiceSettings { name: self.name.clone(), protocol: self.mode.unwrap_or_default().0, servers })
     }
 
-    /// The commands for all that its settings don't say.
-    pub fn commands(&self) -> Vec<Command> {
-        let service = || self.name.clone();
-        let mut options = self.options();
-        let setup = if self.settings().is_some() {
-            options.retain(|option| !matches!(option, ServiceOption::Mode(_)));
-            (!options.is_empty()).then(|| Command::SetService { service: service(), options })
-        } else {
-            let instances = self.instances.map_or(1, |count| count.0);
-            let servers = ids(self.servers.as_deref().unwrap_or_default());
-            Some(Command::AddService { service: service(), instances, servers, options })
-        };
-        let traffic = self.traffic.map(|rate| Command::SetTraffic { service: service(), calls_per_second: rate.0 });
-        setup.into_iter().chain(traffic).collect()
+    pub fn declared(&self) -> DeclaredService {
+        DeclaredService {
+            name: self.name.clone(),
+            instances: self.instances.map(|count| count.0),
+            servers: self.servers.as_deref().map(ids),
+            options: self.options(),
+            calls_per_second: self.traffic.map(|rate| rate.0),
+        }
     }
 }
 

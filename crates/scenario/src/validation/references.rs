@@ -109,7 +109,7 @@ fn check_opening(scenario: &Scenario, services: &[ServiceForm]) -> Result<(), Pr
         world.apply(command).map_err(|error| Problem::new(format!("files[{number}]"), error.to_string()))?;
     }
     for (number, service) in (1..).zip(services) {
-        for command in service.commands() {
+        for command in service.declared().commands() {
             world.apply(command).map_err(|error| service_problem(number, &error))?;
         }
     }

@@ -108,8 +108,9 @@ pub(super) fn changed(scenario: &Scenario, changes: &[RemedyChange]) -> Option<S
     if all.len() == scenario.overrides.len() {
         return None;
     }
-    let settings = Scenario::parse_with(&scenario.file_name(), &scenario.source, &all).ok()?.settings;
-    Some(Scenario { settings, overrides: all, ..scenario.clone() })
+    let Scenario { settings, backups, system, presentation, overrides, .. } =
+        Scenario::parse_with(&scenario.file_name(), &scenario.source, &all).ok()?;
+    Some(Scenario { settings, backups, system, presentation, overrides, ..scenario.clone() })
 }
 
 /// A warning in parentheses, if the changes include a rule that the scenario's system may not have.

@@ -249,8 +249,10 @@ impl RemedyChange {
             Self::DefaultRule(name) => settings.policy.control = defaults::with_default(settings.policy.control, name),
             Self::AnyStandby => settings.policy.control.standbys = Standbys::default(),
             Self::ArchiveLog | Self::OffSiteBackups => {
-                let overrides = if self == Self::ArchiveLog { log_archives(scenario) } else { off_site(scenario) };
-                scenario.overrides.extend(overrides);
+                let changes = if self == Self::ArchiveLog { log_archives(scenario) } else { off_site(scenario) };
+                for change in changes {
+                    change.apply(scenario);
+                }
             }
             Self::DefaultTimeouts => settings.clients = settings.clients.iter().map(with_default_timeouts).collect(),
             Self::OneMoreServer => {

@@ -38,22 +38,29 @@ pub(crate) fn with_spares(service: &ServiceDescription, servers: usize, spares: 
 
 /// Changes a scenario's declaration of a service. Reads go to the primary in all of them.
 pub(crate) fn apply(change: RemedyChange, scenario: &mut Scenario, service: Option<&str>) {
-    for (number, name) in (1..).zip(scenario.declared_services()) {
-        let is_subject = Some(name.as_str()) == service;
+    let reading_replicas = declared_to_read_replicas(scenario);
+    for (number, declared) in (1..).zip(&mut scenario.services) {
+        let is_subject = Some(declared.name.as_str()) == service;
         let listed = &mut scenario.settings.services;
         let (key, value) = match change {
             RemedyChange::Instances { instances } if is_subject => {
-                listed.retain(|other| other.name != name);
+                listed.retain(|other| other.name != declared.name);
+                declared.instances = Some(instances);
                 ("instances", instances.to_string())
             }
             RemedyChange::ShareLoad if is_subject => {
-                if let Some(settings) = listed.iter_mut().find(|other| other.name == name) {
+                if let Some(settings) = listed.iter_mut().find(|other| other.name == declared.name) {
                     settings.protocol = ProtocolKind::service_mode(true);
                 }
+                share_load(&mut declared.options);
                 ("mode", "active-active".to_owned())
             }
-            RemedyChange::Queue { length } if is_subject => ("queue", length.to_string()),
-            RemedyChange::ReadFromPrimary if declared_to_read_replicas(scenario).contains(&name) => {
+            RemedyChange::Queue { length } if is_subject => {
+                set_queue(&mut declared.options, length);
+                ("queue", length.to_string())
+            }
+            RemedyChange::ReadFromPrimary if reading_replicas.contains(&declared.name) => {
+                read_from_primary(&mut declared.options);
                 ("read_from", "primary".to_owned())
             }
             _ => continue,
@@ -69,11 +76,7 @@ pub(super) fn declared_to_read_replicas(scenario: &Scenario) -> Vec<String> {
 
 pub(super) fn from_primary(mut command: Command) -> Command {
     if let Command::AddService { options, .. } | Command::SetService { options, .. } = &mut command {
-        for option in options {
-            if let ServiceOption::ReadFrom(target) = option {
-                *target = ReadTarget::Primary;
-            }
-        }
+        read_from_primary(options);
     }
     command
 }
@@ -92,14 +95,30 @@ pub(crate) fn translate(change: RemedyChange, mut command: Command) -> Command {
             *server = None;
         }
         (RemedyChange::ShareLoad, Command::AddService { options, .. } | Command::SetService { options, .. }) => {
-            options.retain(|option| !matches!(option, ServiceOption::Mode(_)));
-            options.insert(0, ServiceOption::active_active());
+            share_load(options);
         }
         (RemedyChange::Queue { length }, Command::AddService { options, .. } | Command::SetService { options, .. }) => {
-            options.retain(|option| !matches!(option, ServiceOption::Queue(_)));
-            options.push(ServiceOption::Queue(length));
+            set_queue(options, length);
         }
         _ => {}
     }
     command
+}
+
+fn read_from_primary(options: &mut [ServiceOption]) {
+    for option in options {
+        if let ServiceOption::ReadFrom(target) = option {
+            *target = ReadTarget::Primary;
+        }
+    }
+}
+
+fn share_load(options: &mut Vec<ServiceOption>) {
+    options.retain(|option| !matches!(option, ServiceOption::Mode(_)));
+    options.insert(0, ServiceOption::active_active());
+}
+
+fn set_queue(options: &mut Vec<ServiceOption>, length: u16) {
+    options.retain(|option| !matches!(option, ServiceOption::Queue(_)));
+    options.push(ServiceOption::Queue(length));
 }
