@@ -169,8 +169,8 @@ fn the_grader_checks_every_variant_of_a_streak() {
     while student.next_seed().is_some() {
         student.answer(true);
     }
-    // The checksum would refuse every change before the streak is checked.
-    let text: String = student.text().split_inclusive('\n').filter(|line| !line.starts_with("checksum")).collect();
+    // The checksum would refuse every change before the streak is checked. A program leaves it out, with `checks`.
+    let text: String = student.text().split_inclusive('\n').filter(|line| !line.starts_with("check")).collect();
     assert!(graded(&text).is_ok_and(|(grade, provenance)| grade.passed && provenance.is_first_try() == Some(true)));
 
     let wrong_first = text.replace(&format!("[{{ \"wait\" = \"{first}\""), "[{ \"wait\" = \"other\"");

@@ -412,7 +412,8 @@ mod tests {
         ] {
             assert_eq!(read(text).unwrap().students, expected, "{text:?}");
         }
-        assert_eq!(Roster::read("roster.csv", b"name,id\nZo\xeb Sample,007").unwrap().students, expected);
+        let error = Roster::read("roster.csv", b"name,id\nZo\xeb Sample,007").err().unwrap().to_string();
+        assert!(error.contains("line 2") && error.contains("CSV UTF-8"), "{error}");
     }
 
     #[test]
