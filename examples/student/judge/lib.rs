@@ -95,7 +95,8 @@ pub(crate) fn run_until_broken(scenario: Scenario) -> (Session, Option<Fault>) {
             return (session, Some(Fault { kind, at: violation.at, after, sentence, is_at_end: false }));
         }
     }
-    let expected = session.check_expectations().into_iter().enumerate();
+    // The random faults are part of the plan here, and the cluster may refuse those.
+    let expected = session.judge(&session.scenario().expectations).into_iter().enumerate();
     let failed = expected.filter(|(_, result)| result.fulfilment == Fulfilment::Failed);
     let failed = failed.map(|(number, result)| (format!("expectation {number}"), result.sentence));
     let unsettled = || session.check_settled().into_iter().map(|one| (one.invariant.name().to_owned(), one.sentence));
