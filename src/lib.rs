@@ -47,6 +47,8 @@ pub use replicarium_consistency as consistency;
 pub use replicarium_durability as durability;
 #[doc(inline)]
 pub use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
+#[cfg(feature = "app")]
+pub use replicarium_lab::mount;
 #[doc(inline)]
 pub use replicarium_systems as systems;
 

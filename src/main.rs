@@ -1,5 +1,5 @@
 //! Mounts the page.
 
 fn main() {
-    replicarium_lab::mount();
+    replicarium::mount();
 }
