@@ -283,11 +283,11 @@ test("the browser of a496fd34 keeps its clusters, its demo, its draft and each s
   await page.goto(`${HOME}#/website`);
   await shows(page, "copy-S1-menu.txt", /Tea and cake/);
 
-  // The visitor wrote thesis.txt in the lab, and then opened an example.
+  // The visitor killed S2 and wrote thesis.txt in the lab, and then opened an example.
   await page.goto(`${HOME}?lab`);
-  await openRun(page, "Split brain");
+  await listed(page, "replicarium", /Free play with thesis.txt/);
   await page.getByTestId("branch-0").locator(".branch-switch").click();
-  await shows(page, "copy-S2-thesis.txt", /Chapter one/);
+  await shows(page, "copy-S1-thesis.txt", /Chapter one/);
   await page.goto(`${HOME}#/editor`);
   assert.equal(await page.getByTestId("edit-summary").inputValue(), "One server has the only copy.");
   for (const student of ["S-1001", "S-1002"]) {
