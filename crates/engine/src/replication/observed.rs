@@ -188,7 +188,7 @@ pub trait Observed: Protocol {
         Vec::new()
     }
 
-    /// The copies or shards in its memory that it may still write to some disk, apart from [`Observed::file_map`].
+    /// The copies or shards in its memory that it may still write to some disk, apart from [`Observed::files`].
     fn pending(&self, _file: FileId) -> Vec<(u8, super::Copy)> {
         Vec::new()
     }
