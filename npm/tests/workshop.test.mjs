@@ -183,9 +183,9 @@ test("a class is graded the same on any number of threads, with errors first and
   assert.deepEqual([three.status, three.stdout, three.stderr], [1, one.stdout, one.stderr]);
   const [, endless, released, broken, earlier, right] = three.stdout.split("\n");
   assert.match(endless, /,0,10,false,.*too many steps/);
-  assert.match(released, /,4,4,true,.*Graded against revision 1/);
+  assert.match(released, /,10,10,true,.*Graded against revision 1/);
   assert.match(broken, /,0,10,false,.*Nothing is graded: the code has an error.*line 2: SyntaxError/);
-  assert.match(earlier, /,2,4,false,.*the student may have seen that check pass/);
+  assert.match(earlier, /,5,10,false,.*the student may have seen that check pass/);
   assert.match(right, /,10,10,true,/);
 });
 
