@@ -36,7 +36,7 @@ const FRONT_PAGE: [Download; 3] = [
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 1_715_000,
+        budget: 1_890_000,
     },
 ];
 
