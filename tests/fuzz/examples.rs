@@ -79,7 +79,7 @@ fn add_exercises(examples: &mut Examples) {
         let Ok(source) = fs::read_to_string(entry.expect("an entry").path()) else { continue };
         let Ok(exercise) = Exercise::parse("example.toml", &source) else { continue };
         examples.insert(("submission", without_prose(&source)));
-        let submission = Submission::of(&exercise, exercise.solutions.first());
+        let submission = Submission::from_exercise(&exercise, exercise.solutions.first());
         examples.extend(submission.text().map(|text| ("submission", text.into_bytes())));
     }
 }

@@ -30,7 +30,7 @@ pub fn payload_of_link(link: &str) -> Vec<u8> {
 /// The run of the link that has this payload, in any version of the format.
 pub fn link_opening(payload: &[u8]) -> Option<Opening> {
     let encoded = URL_SAFE_NO_PAD.encode(pack(payload));
-    LINK_PREFIXES.iter().find_map(|prefix| accepted(Opening::of_link(&format!("{prefix}{encoded}"))))
+    LINK_PREFIXES.iter().find_map(|prefix| accepted(Opening::from_link(&format!("{prefix}{encoded}"))))
 }
 
 /// The stored branches that have this payload.
@@ -44,7 +44,7 @@ fn a_link() {
 }
 
 pub fn link(input: &[u8]) {
-    accepted(Opening::of_link(&String::from_utf8_lossy(input)));
+    accepted(Opening::from_link(&String::from_utf8_lossy(input)));
     let Some(mut session) = link_opening(input).and_then(open) else { return };
     advance(&mut session, Span::from_millis(300));
     judge(&session);

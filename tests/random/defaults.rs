@@ -52,7 +52,7 @@ struct Design {
 }
 
 impl Design {
-    fn of_cluster(name: String, builder: Builder) -> Self {
+    fn from_builder(name: String, builder: Builder) -> Self {
         Self { name, origin: Origin::Empty(builder) }
     }
 
@@ -77,12 +77,12 @@ fn in_usual_zones(servers: usize) -> Builder {
     Cluster::builder().zones((0..servers).map(|index| ["A", "B", "C"][index * USUAL / servers]))
 }
 
-fn of_protocol(word: &str) -> Vec<Design> {
+fn protocol_designs(word: &str) -> Vec<Design> {
     let protocol = ProtocolKind::for_files(word).expect("it is listed").description(&Policy::default());
     let servers = protocol.servers().unwrap_or(1).max(USUAL);
     let in_lab = |servers| {
         let builder = in_usual_zones(servers).protocol(word).adjustable(protocol.has_leader());
-        Design::of_cluster(format!("{word} on {servers} servers in the lab"), builder)
+        Design::from_builder(format!("{word} on {servers} servers in the lab"), builder)
     };
     let mut designs = vec![in_lab(servers)];
     if protocol.has_elections() {
@@ -91,19 +91,19 @@ fn of_protocol(word: &str) -> Vec<Design> {
     // With a leader, `Cluster` makes the same design as the lab.
     if !protocol.has_leader() {
         let builder = Cluster::builder().protocol(word).servers(servers);
-        designs.push(Design::of_cluster(format!("{word} in a test"), builder));
+        designs.push(Design::from_builder(format!("{word} in a test"), builder));
     }
     designs
 }
 
-fn of_database(system: System) -> Vec<Design> {
+fn database_designs(system: System) -> Vec<Design> {
     let name = system.name();
-    let in_lab = Design::of_cluster(format!("{name} in the lab"), in_usual_zones(USUAL).preset(name));
-    let in_test = Design::of_cluster(format!("{name} in a test"), Cluster::builder().preset(name));
+    let in_lab = Design::from_builder(format!("{name} in the lab"), in_usual_zones(USUAL).preset(name));
+    let in_test = Design::from_builder(format!("{name} in a test"), Cluster::builder().preset(name));
     if in_lab.session(0).settings() == in_test.session(0).settings() { vec![in_lab] } else { vec![in_lab, in_test] }
 }
 
-fn of_front_page() -> Vec<Design> {
+fn front_page_designs() -> Vec<Design> {
     let files = Scenario::by_slug("free-play").expect("it is built in");
     let set = |scenario: Scenario, (key, value)| scenario.set(key, value).expect("the setting exists");
     let website = Arc::new(WEBSITE.into_iter().fold(Scenario::clone(files), set));
@@ -114,9 +114,9 @@ fn of_front_page() -> Vec<Design> {
 }
 
 fn designs() -> Vec<Design> {
-    let protocols = PROTOCOLS.into_iter().flat_map(of_protocol);
-    let databases = System::LIST.iter().copied().flat_map(of_database);
-    protocols.chain(databases).chain(of_front_page()).collect()
+    let protocols = PROTOCOLS.into_iter().flat_map(protocol_designs);
+    let databases = System::LIST.iter().copied().flat_map(database_designs);
+    protocols.chain(databases).chain(front_page_designs()).collect()
 }
 
 /// How many lost disks every file survives by its contract. None if a write may be lost without any.

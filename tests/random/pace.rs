@@ -18,7 +18,7 @@ impl Pace {
     pub const DEFAULT: Self = Self { percent: 100 };
 
     /// Half of the seeds keep the default. The others have heartbeats from 1 ms to 10 s, evenly on a logarithmic scale.
-    pub fn of(seed: u64) -> Self {
+    pub fn from_seed(seed: u64) -> Self {
         // The lowest three bits choose the faults and the settings.
         if seed & 8 != 0 {
             return Self::DEFAULT;
@@ -49,13 +49,13 @@ impl Pace {
     }
 
     /// The pace of links, disks and processors.
-    pub fn of_hardware(self) -> Self {
+    pub fn hardware_pace(self) -> Self {
         self.min(SLOWEST_LINKS)
     }
 
     /// The default `[network]`, `[disk]` and `[policy]` at this pace. More keys of `[policy]` may follow.
     pub fn sections(self) -> String {
-        let hardware = self.of_hardware();
+        let hardware = self.hardware_pace();
         let latency =
             |least, above| format!("{{ least = {}, mean_above = {} }}", hardware.time(least), hardware.time(above));
         format!(
@@ -72,7 +72,7 @@ impl Pace {
 
 #[test]
 fn the_default_seeds_span_timeouts_from_milliseconds_to_minutes() {
-    let timeouts = || (0..120).map(|seed| Pace::of(seed).stretch(Span::from_millis(600)));
+    let timeouts = || (0..120).map(|seed| Pace::from_seed(seed).stretch(Span::from_millis(600)));
     assert!(timeouts().any(|timeout| timeout < Span::from_millis(25)));
     assert!(timeouts().any(|timeout| timeout > Span::from_millis(60_000)));
 }

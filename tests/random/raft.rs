@@ -72,7 +72,7 @@ attempts = 4
 {workload}
 {client}
 {workload}"#,
-        service_time = pace.of_hardware().time(pick(stream, &[0, 0, 2])),
+        service_time = pace.hardware_pace().time(pick(stream, &[0, 0, 2])),
         shortest = pace.time(150),
         longest = pace.time(300),
         pre_vote = pick(stream, &[true, false]),
@@ -211,7 +211,8 @@ fn disabling_a_safety_rule_causes_violations_but_no_panics() {
     ];
     let count = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(0).max(depth::count(30, 100));
     let runs = (0..count).zip(rules.iter().cycle());
-    let play = |seed, rule| ALL_FAULTS.script(seed, Pace::of(seed)).play_with(&format!("protocol.{rule}"), "false");
+    let play =
+        |seed, rule| ALL_FAULTS.script(seed, Pace::from_seed(seed)).play_with(&format!("protocol.{rule}"), "false");
     assert!(runs.filter(|(seed, rule)| !play(*seed, *rule).session.violations().is_empty()).count() > 0);
 }
 

@@ -57,8 +57,8 @@ impl Runner {
         session.stop_saving_worlds();
         let model = Model::new(options);
         let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 20, options.family as u64));
-        let next_check =
-            session.start() + Span::from_micros(1 + stream.below(options.scale.of(CHECK_VERDICTS_EVERY).as_micros()));
+        let next_check = session.start()
+            + Span::from_micros(1 + stream.below(options.scale.scaled(CHECK_VERDICTS_EVERY).as_micros()));
         let mut runner = Self {
             session,
             model,
@@ -192,7 +192,7 @@ impl Runner {
 
     /// Scales a duration from the default heartbeat interval to this run's.
     pub fn scaled(&self, span: Span) -> Span {
-        self.options.scale.of(span)
+        self.options.scale.scaled(span)
     }
 
     /// Advances by a scaled duration.
@@ -258,8 +258,10 @@ fn draw_phase_one(runner: &mut Runner, commands: &mut Vec<TimedCommand>) -> Resu
     let mut operator = stream(u64::MAX - 6);
     let mut stream = stream(u64::MAX - 1);
     let files: Vec<String> = FILES.iter().map(|file| (*file).to_owned()).collect();
-    let scaled =
-        |timed: TimedCommand| TimedCommand { at: Time::ZERO + options.scale.of(timed.at.since(Time::ZERO)), ..timed };
+    let scaled = |timed: TimedCommand| TimedCommand {
+        at: Time::ZERO + options.scale.scaled(timed.at.since(Time::ZERO)),
+        ..timed
+    };
     let mut chaos = options.chaos.schedule(&options.settings, &files, options.seed).into_iter().map(scaled).peekable();
     let end = runner.end_of_phase_one();
     loop {

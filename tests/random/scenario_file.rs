@@ -73,22 +73,22 @@ fn scenario(trial: &impl Trial, session: &Session, failure: &Failure) -> String 
 
 /// The settings and initial files of a run that was not generated as text.
 pub fn sections(scenario: &Scenario) -> String {
-    let usual = values::of_cluster(&WorldSettings::default());
-    let mut cluster = values::of_cluster(&scenario.settings);
+    let usual = values::cluster_values(&WorldSettings::default());
+    let mut cluster = values::cluster_values(&scenario.settings);
     // These defaults depend on other settings.
     let is_derived = |key: &str| ["cluster.zones", "cluster.coordinators", "policy.detector"].contains(&key);
     cluster.retain(|setting| is_derived(&setting.0) || !usual.contains(setting));
     let mut lines: Vec<String> = cluster.iter().map(|(key, value)| format!("{key} = {value}")).collect();
-    let usual = values::of_client(&ClientSettings::default());
+    let usual = values::client_values(&ClientSettings::default());
     for client in &scenario.settings.clients {
         lines.push("\n[[clients]]".to_owned());
-        let changed = values::of_client(client).into_iter().filter(|setting| !usual.contains(setting));
+        let changed = values::client_values(client).into_iter().filter(|setting| !usual.contains(setting));
         lines.extend(changed.map(|(key, value)| format!("{key} = {value}")));
     }
     for (name, content, placement) in &scenario.files {
         let text = toml_string(std::str::from_utf8(content.bytes()).expect("what is written is a text"));
         let name = toml_string(name);
-        let copies = values::of_placement(*placement);
+        let copies = values::copies_value(*placement);
         lines.push(format!("\n[[files]]\nname = {name}\ntext = {text}\ncopies = {copies}"));
         if matches!(placement, Placement::Adjustable(_)) {
             lines.push("adjustable = true".to_owned());

@@ -108,7 +108,7 @@ fn at_pace(TimedCommand { at, mut command }: TimedCommand, pace: Pace) -> TimedC
 
 impl Draw for Scripted {
     fn draw(self, seed: u64) -> impl Trial {
-        self.script(seed, Pace::of(seed))
+        self.script(seed, Pace::from_seed(seed))
     }
 }
 

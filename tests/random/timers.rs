@@ -22,12 +22,12 @@ pub struct Scale(Span);
 impl Scale {
     pub const NONE: Self = Self(Span::from_micros(DEFAULT_MICROS));
 
-    pub fn of(self, span: Span) -> Span {
+    pub fn scaled(self, span: Span) -> Span {
         Span::from_micros(span.as_micros() * self.0.as_micros() / DEFAULT_MICROS)
     }
 
     fn period(self, span: &mut Span) {
-        *span = self.of(*span).max(SHORTEST_PERIOD);
+        *span = self.scaled(*span).max(SHORTEST_PERIOD);
     }
 
     fn coordinator(self, settings: &mut WorldSettings) {
@@ -45,7 +45,7 @@ impl Scale {
         for workload in settings.clients.iter_mut().filter_map(|client| client.workload.as_mut()) {
             let rate = (u64::from(workload.rate_per_second_hundredths) * DEFAULT_MICROS).div_ceil(self.0.as_micros());
             workload.rate_per_second_hundredths = u32::try_from(rate).expect("a rate stays small");
-            workload.until = workload.until.map(|until| self.of(until).min(RUN_LIMIT));
+            workload.until = workload.until.map(|until| self.scaled(until).min(RUN_LIMIT));
         }
     }
 
@@ -76,10 +76,10 @@ impl Scale {
             let Latency::Exponential { least, mean_above } = *latency else {
                 panic!("runs have the default latencies")
             };
-            *latency = Latency::Exponential { least: self.of(least), mean_above: self.of(mean_above) };
+            *latency = Latency::Exponential { least: self.scaled(least), mean_above: self.scaled(mean_above) };
         }
-        settings.service_time = self.of(settings.service_time);
-        settings.policy.primary_replica.apply_time = self.of(settings.policy.primary_replica.apply_time);
+        settings.service_time = self.scaled(settings.service_time);
+        settings.policy.primary_replica.apply_time = self.scaled(settings.policy.primary_replica.apply_time);
     }
 }
 
@@ -100,7 +100,7 @@ pub fn with_drawn_timers(mut options: Options) -> Options {
     for (_, scale_part) in (0..reach).zip(further) {
         scale_part(scale, settings);
     }
-    Options { scale, max_gap: scale.of(options.max_gap), ..options }
+    Options { scale, max_gap: scale.scaled(options.max_gap), ..options }
 }
 
 #[test]

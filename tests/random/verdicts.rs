@@ -197,20 +197,20 @@ impl Reads {
         true
     }
 
-    fn of(&self, place: usize) -> impl Iterator<Item = Option<&Copy>> {
+    fn copies(&self, place: usize) -> impl Iterator<Item = Option<&Copy>> {
         self.answers.iter().filter(move |(of, _)| *of == place).map(|(_, copy)| copy.as_ref())
     }
 
     fn is_refuted(&self, place: usize, claim: &Claim) -> bool {
-        self.of(place).any(|found| claim.is_refuted_by(found))
+        self.copies(place).any(|found| claim.is_refuted_by(found))
     }
 
     fn contradiction(&self, place: usize, claim: &Claim) -> Option<&'static str> {
         if self.is_refuted(place, claim) {
             Some("a client reads the acknowledged version")
-        } else if !claim.needs_confirmation() || self.of(place).any(|found| claim.is_confirmed_by(found)) {
+        } else if !claim.needs_confirmation() || self.copies(place).any(|found| claim.is_confirmed_by(found)) {
             None
-        } else if self.of(place).next().is_none() {
+        } else if self.copies(place).next().is_none() {
             Some("no client gets an answer")
         } else {
             Some("every client that is answered gets something else")

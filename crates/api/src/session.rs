@@ -68,7 +68,7 @@ fn number(operation: Option<OperationId>) -> Option<f64> {
 const IN_USE: &str = "this session is in the middle of another call";
 
 impl Session {
-    pub(super) fn of_cluster(cluster: Arc<Mutex<Cluster>>) -> Self {
+    pub(super) fn from_cluster(cluster: Arc<Mutex<Cluster>>) -> Self {
         Self { owner: cluster }
     }
 

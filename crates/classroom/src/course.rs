@@ -38,7 +38,7 @@ impl CourseFolder {
         let outline = if has_index {
             Outline::read(&index.display().to_string(), &read_text(host, &index, EXERCISE_SIZE_LIMIT_BYTES)?)?
         } else {
-            Outline::of(&folder.file_name().map_or("Course".into(), |name| name.to_string_lossy()), &own_ids)?
+            Outline::new(&folder.file_name().map_or("Course".into(), |name| name.to_string_lossy()), &own_ids)?
         };
         let mut names = Vec::new();
         for id in outline.ids() {

@@ -23,5 +23,4 @@ mod text;
 
 pub use command::Command;
 pub use host::{FileKind, Host, Metadata, Outcome};
-#[doc(hidden)]
 pub use text::quoted_path;

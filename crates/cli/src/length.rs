@@ -17,7 +17,7 @@ pub struct Length {
 
 impl Length {
     /// The length of a run of this input.
-    pub fn of(self, input: &Input) -> Span {
+    pub fn span(self, input: &Input) -> Span {
         self.until.unwrap_or(input.length())
     }
 

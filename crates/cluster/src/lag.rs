@@ -10,7 +10,7 @@ use replicarium_engine::world::{
 
 use crate::outcome::is_lost;
 
-pub(crate) fn of_cluster(world: &World) -> Option<String> {
+pub(crate) fn cluster_lag(world: &World) -> Option<String> {
     if world.is_restoring() {
         return Some(
             "a restore is running. It writes one file at a time, so many files need a longer time limit".to_owned(),
@@ -20,12 +20,12 @@ pub(crate) fn of_cluster(world: &World) -> Option<String> {
         return Some(lag);
     }
     if world.files().next().is_none() {
-        return running_servers(world).find_map(|server| of_server(world, server));
+        return running_servers(world).find_map(|server| server_lag(world, server));
     }
-    stored_files(world).find_map(|file| of_file(world, file))
+    stored_files(world).find_map(|file| file_lag(world, file))
 }
 
-pub(crate) fn of_server(world: &World, server: ServerId) -> Option<String> {
+pub(crate) fn server_lag(world: &World, server: ServerId) -> Option<String> {
     if world.files().next().is_none() {
         return is_joining(world, MAIN_GROUP, server).then(|| format!("{server} has not joined"));
     }
@@ -36,7 +36,7 @@ pub(crate) fn of_server(world: &World, server: ServerId) -> Option<String> {
     })
 }
 
-pub(crate) fn of_file(world: &World, file: FileId) -> Option<String> {
+pub(crate) fn file_lag(world: &World, file: FileId) -> Option<String> {
     let file = world.describe(file)?;
     let lag = outage(world, &file)
         .or_else(|| missing_replacement(world, &file))
@@ -46,7 +46,7 @@ pub(crate) fn of_file(world: &World, file: FileId) -> Option<String> {
 }
 
 /// Until a service takes calls, and each of its running servers knows that it has an instance.
-pub(crate) fn of_service(world: &World, name: &str) -> Option<String> {
+pub(crate) fn service_lag(world: &World, name: &str) -> Option<String> {
     if let Some(lag) = missing_instance(world, name) {
         return Some(lag);
     }
@@ -66,7 +66,7 @@ fn missing_instance(world: &World, name: &str) -> Option<String> {
 }
 
 /// Until a server is the active instance of a service.
-pub(crate) fn of_takeover(world: &World, name: &str, server: ServerId) -> Option<String> {
+pub(crate) fn takeover_lag(world: &World, name: &str, server: ServerId) -> Option<String> {
     (world.describe_service(name)?.active != [server]).then(|| format!("{server} does not take the calls to {name}"))
 }
 
@@ -77,11 +77,11 @@ fn recovery_of_service(world: &World, name: &str) -> Option<String> {
         return Some(format!("no server has taken over the instance of {name} from {killed}"));
     }
     // On listed servers, no instance is about to start or stop.
-    let lag = if service.wanted.is_some() { of_service(world, name) } else { missing_instance(world, name) }?;
+    let lag = if service.wanted.is_some() { service_lag(world, name) } else { missing_instance(world, name) }?;
     world.lasting_service_trouble(name).is_none().then(|| format!("{name} is not ready, because {lag}"))
 }
 
-pub(crate) fn of_removal(world: &World, server: ServerId) -> Option<String> {
+pub(crate) fn removal_lag(world: &World, server: ServerId) -> Option<String> {
     world.servers().find(|other| *other == server)?;
     let is_last = |service: &ServiceDescription| {
         service.servers.contains(&server)
@@ -104,7 +104,7 @@ fn with_advice(lag: String, advice: Option<Advice>) -> String {
 }
 
 /// Until a server leads every group that has all servers.
-pub(crate) fn of_promotion(world: &World, server: ServerId) -> Option<String> {
+pub(crate) fn promotion_lag(world: &World, server: ServerId) -> Option<String> {
     // New files start on the main group's leader, as long as that group can have one.
     let leads_main_group = world.group_status(MAIN_GROUP).is_some_and(|status| {
         status.leader == Some(server) || (world.is_bypassed(MAIN_GROUP) && status.has_lost_quorum())

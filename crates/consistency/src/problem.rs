@@ -43,7 +43,7 @@ impl Problem {
         let has_appends = operations.iter().any(|operation| matches!(operation.call, Call::Append(_)));
         let exists = history.has_own_initial(&operations[0].key);
         let mut register =
-            Model::of(&operations, exists).map_or_else(|| Register::new(&observed, has_appends), Register::edited);
+            Model::new(&operations, exists).map_or_else(|| Register::new(&observed, has_appends), Register::edited);
         let ranks = ranks(&operations);
         let mut actions = Vec::new();
         let mut failed = Vec::new();

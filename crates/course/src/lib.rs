@@ -20,7 +20,6 @@ mod lesson;
 mod limits;
 mod lint;
 mod parse;
-#[doc(hidden)]
 pub mod progress;
 mod questions;
 mod submission;
@@ -35,7 +34,6 @@ pub use catalog::index::{Course, Entry, Part};
 pub use catalog::outline::Outline;
 pub use criteria::check::{is_measurement, kept};
 pub use criteria::result::Counterexample;
-#[doc(hidden)]
 pub use criteria::withstood::WithstoodFailure;
 pub use error::ExerciseError;
 pub use exercise::allowed::{Allowed, Limits, NotAllowed, is_test, name_of};

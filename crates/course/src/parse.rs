@@ -73,7 +73,7 @@ impl Exercise {
     /// Whether one of these seeds draws the same values as this variant, so that it has the same answers.
     #[must_use]
     pub fn is_variant_of(&self, seeds: &[u64]) -> bool {
-        let choices = variant::Choices::of(&self.file, &self.source);
+        let choices = variant::Choices::new(&self.file, &self.source);
         let own = choices.drawn(self.variant(self.seed));
         seeds.iter().any(|seed| choices.drawn(self.variant(*seed)) == own)
     }
@@ -81,7 +81,7 @@ impl Exercise {
     /// The first seed, searching from `from`, that draws different values than this variant. `None` if none is found.
     #[must_use]
     pub fn another(&self, from: u64) -> Option<u64> {
-        let choices = variant::Choices::of(&self.file, &self.source);
+        let choices = variant::Choices::new(&self.file, &self.source);
         let drawn = |seed| choices.drawn(self.variant(seed));
         let own = drawn(self.seed);
         if own.is_empty() {

@@ -47,8 +47,9 @@ pub struct Downtime {
 
 impl Availability {
     pub(crate) fn new(parameters: &Parameters) -> Self {
-        let services = parameters.services.iter().map(|each| Downtime::of_service(each, parameters.server_outage_time));
-        let parts: Vec<Downtime> = std::iter::once(Downtime::of_storage(parameters)).chain(services).collect();
+        let services =
+            parameters.services.iter().map(|each| Downtime::for_service(each, parameters.server_outage_time));
+        let parts: Vec<Downtime> = std::iter::once(Downtime::for_storage(parameters)).chain(services).collect();
         let unavailability = parts.iter().fold(0.0, |down, part| down + (1.0 - down) * part.unavailability);
         let nines = nines(unavailability);
         let seconds = unavailability * YEAR;
@@ -72,7 +73,7 @@ impl Downtime {
         }
     }
 
-    fn of_storage(parameters: &Parameters) -> Self {
+    fn for_storage(parameters: &Parameters) -> Self {
         let Parameters { data, parity, server_outages, server_outage_time, zone_outages, zone_outage_time, .. } =
             *parameters;
         let mut exposure = Exposure::destructive(parameters);
@@ -94,7 +95,7 @@ impl Downtime {
         Self::new("storage", unreadable_share(parameters, exposure), failovers)
     }
 
-    fn of_service(service: &Service, default_outage: f64) -> Self {
+    fn for_service(service: &Service, default_outage: f64) -> Self {
         let Service { needed, instances, unavailability, failover, .. } = *service;
         let spares = instances - needed;
         let outage = service.outage.unwrap_or(default_outage);

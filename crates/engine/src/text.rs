@@ -109,7 +109,6 @@ pub(crate) fn listed_with<T: std::fmt::Display>(items: &[T], conjunction: &str) 
 }
 
 /// Names a backup after "the", as in "backup nightly". One whose name is "backup" gets that word only once.
-#[doc(hidden)]
 #[must_use]
 pub fn backup_noun(name: &str) -> String {
     if name == "backup" { name.to_owned() } else { format!("backup {name}") }

@@ -88,7 +88,7 @@ const HELP: [(&str, &str); 25] = [
 ];
 
 /// The key that a menu shows beside an action.
-pub(crate) fn of_server_action(action: ServerAction) -> &'static str {
+pub(crate) fn server_action_key(action: ServerAction) -> &'static str {
     match action {
         ServerAction::Kill => "K",
         ServerAction::Crash => "C",
@@ -107,7 +107,7 @@ pub(crate) fn interpret_with_control(key: &str, shift: bool, focus: Focus) -> Op
     if focus == Focus::Text {
         return None;
     }
-    UndoStep::of_key(key, shift).map(|step| Act::Branch(step.into()))
+    UndoStep::from_key(key, shift).map(|step| Act::Branch(step.into()))
 }
 
 /// The action for a key, if any. Keys with Ctrl, Alt or Meta never get here.

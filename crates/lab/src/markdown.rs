@@ -43,7 +43,7 @@ pub(crate) fn markdown(text: &str) -> Html {
     let mut open = vec![OpenElement::new(ElementKind::Plain)];
     for event in Parser::new_ext(text, Options::empty()) {
         match event {
-            Event::Start(tag) => open.push(OpenElement::new(ElementKind::of(&tag))),
+            Event::Start(tag) => open.push(OpenElement::new(ElementKind::from_tag(&tag))),
             Event::End(_) => close(&mut open),
             Event::Text(text) => add_text(&mut open, &text),
             Event::Code(text) => {
@@ -97,7 +97,7 @@ impl OpenElement {
 }
 
 impl ElementKind {
-    fn of(tag: &Tag<'_>) -> Self {
+    fn from_tag(tag: &Tag<'_>) -> Self {
         match tag {
             Tag::Paragraph => Self::Paragraph,
             Tag::Heading { .. } => Self::Heading,
@@ -108,7 +108,7 @@ impl ElementKind {
             Tag::Item => Self::Item,
             Tag::Emphasis => Self::Emphasis,
             Tag::Strong => Self::Strong,
-            Tag::Link { dest_url, .. } => Self::of_link(dest_url),
+            Tag::Link { dest_url, .. } => Self::from_link(dest_url),
             Tag::Image { .. } | Tag::HtmlBlock | Tag::MetadataBlock(_) => Self::Hidden,
             Tag::FootnoteDefinition(_)
             | Tag::DefinitionList
@@ -125,7 +125,7 @@ impl ElementKind {
     }
 
     /// A link to the course, a glossary term, a page of the site or an HTTPS address. Any other becomes plain text.
-    fn of_link(target: &str) -> Self {
+    fn from_link(target: &str) -> Self {
         if let Some(word) = target.strip_prefix("term:") {
             let word = word.replace('-', " ");
             return entries().map(|(term, _)| term).find(|term| *term == word).map_or(Self::Plain, Self::Term);

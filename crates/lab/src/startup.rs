@@ -146,7 +146,7 @@ impl Startup {
         if let Some(error_message) = route::unknown(&fragment) {
             return self.skip_address(&error_message);
         }
-        match Opening::of_link(&fragment) {
+        match Opening::from_link(&fragment) {
             Ok(opening) => {
                 self.pending = Some(Pending::new("the linked run".to_owned(), opening));
                 self.source = RunSource::Link;

@@ -22,7 +22,7 @@ pub(crate) struct ViolationView {
 }
 
 impl ViolationView {
-    fn of(session: &Session, violation: &Violation) -> Self {
+    fn new(session: &Session, violation: &Violation) -> Self {
         let id = violation.event;
         let event = id.and_then(|id| session.events().find(id));
         Self {
@@ -37,7 +37,7 @@ impl ViolationView {
 
     /// The first violation up to the session's present moment.
     pub(crate) fn first(session: &Session) -> Option<Self> {
-        session.violations().first().map(|violation| Self::of(session, violation))
+        session.violations().first().map(|violation| Self::new(session, violation))
     }
 
     pub(crate) fn notice(&self) -> String {
@@ -49,6 +49,6 @@ impl ViolationView {
         let violations = session.violations();
         let same = violations.len() == known.len()
             && violations.iter().zip(known).all(|(one, other)| one.at == other.at && one.invariant == other.invariant);
-        (!same).then(|| violations.iter().map(|violation| Self::of(session, violation)).collect())
+        (!same).then(|| violations.iter().map(|violation| Self::new(session, violation)).collect())
     }
 }

@@ -102,7 +102,7 @@ fn moment(session: &Session) -> Vec<String> {
     let timeline = Timeline::new(session);
     let act = Callback::noop();
     let start = session.start();
-    let figures = Shared::new(Figures::of(session, &view));
+    let figures = Shared::new(Figures::new(session, &view));
     let broken = Shared::new(ViolationView::updated(session, &[]).unwrap_or_default());
     let failures: Vec<_> =
         view.operations.iter().filter_map(|one| Some((one.id, session.failure(one.id)?.clone()))).collect();
@@ -110,7 +110,7 @@ fn moment(session: &Session) -> Vec<String> {
     let panes = tabs.into_iter().chain(view.servers.iter().map(|server| (Tab::Inspect, Some(server.id)))).map(|(tab, selected)| {
         let lines = selected.map(|id| [session.server_lines(id), pieces::lines(session, &view, id)].concat());
         html! {
-            <Panes {tab} wanted={crate::copies::stepper::WantedCopies::of(session, &view)} backups={crate::panes::backups::Backups::of(session)} view={view.clone()} {start} figures={figures.clone()} broken={broken.clone()} {selected}
+            <Panes {tab} wanted={crate::copies::stepper::WantedCopies::new(session, &view)} backups={crate::panes::backups::Backups::from_session(session)} view={view.clone()} {start} figures={figures.clone()} broken={broken.clone()} {selected}
                 lines={lines.unwrap_or_default()} failures={failures.clone()} has_search=true event={None} moment={None} act={act.clone()} />
         }
     });
@@ -120,9 +120,9 @@ fn moment(session: &Session) -> Vec<String> {
     texts(html! {
         <>
             <>{ for panes }</>
-            <CompactStory {scenario} view={view.clone()} hint={Shared::new(replicarium_player::hint::hint(session, &view, &replicarium_table::verdicts::Verdicts::of(session, &view)))} choices={Vec::new()} answered=false act={act.clone()} />
+            <CompactStory {scenario} view={view.clone()} hint={Shared::new(replicarium_player::hint::hint(session, &view, &replicarium_table::verdicts::Verdicts::new(session, &view)))} choices={Vec::new()} answered=false act={act.clone()} />
             <PartitionDialog view={view.clone()} act={act.clone()} />
-            { track::draw(&timeline.track, Scale::of(start, session.now()), start, session.now()) }
+            { track::draw(&timeline.track, Scale::new(start, session.now()), start, session.now()) }
             if let Some((ripple, roles)) = view.ripple().zip(session.description().roles()) {
                 <Steps {ripple} {roles} can_follow=true act={act.clone()} />
             }
@@ -185,7 +185,7 @@ fn comparison(scenario: &Arc<Scenario>) -> Vec<String> {
         <>
             <Outcomes rows={Shared::new(comparison.outcome_at_end())} labels={[String::new(), String::new()]}
                 summary={comparison.summary()} at_end=true {end} now={end} act={act.clone()} />
-            <Clock lanes={Shared::new(Lanes::of(&comparison))} now={end} playing=false speed=0 hovered={None} {act} />
+            <Clock lanes={Shared::new(Lanes::from_comparison(&comparison))} now={end} playing=false speed=0 hovered={None} {act} />
         </>
     });
     for step in 1..=MOMENTS {

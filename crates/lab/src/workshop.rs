@@ -90,7 +90,8 @@ impl WorkshopExercise {
 
     /// The file to hand in.
     pub fn submission(&self, source: &str, name: Option<String>) -> Option<String> {
-        Submission { name, ..Submission::of_code(&self.exercise, source) }.text_with_provenance(&Provenance::default())
+        Submission { name, ..Submission::with_code(&self.exercise, source) }
+            .text_with_provenance(&Provenance::default())
     }
 
     /// Starts to grade this code.
@@ -123,7 +124,7 @@ impl WorkshopExercise {
 }
 
 fn start(task: &mut WorkshopExercise, source: &str, is_assessment: bool) -> Result<(), String> {
-    let submission = Submission::of_code(&task.exercise, source);
+    let submission = Submission::with_code(&task.exercise, source);
     let grading = Grading::new(&task.exercise, &submission, &Secret::default()).map_err(grading_error)?;
     task.grading = Some(grading.assessing(is_assessment));
     Ok(())

@@ -88,7 +88,7 @@ pub enum Button {
 
 impl Action {
     /// The label and the action of a server's button, where running servers are stopped by `stop`.
-    pub(crate) fn of_button(server: ServerId, status: ServerStatus, stop: Self) -> (&'static str, Self) {
+    pub(crate) fn server_button(server: ServerId, status: ServerStatus, stop: Self) -> (&'static str, Self) {
         match status {
             ServerStatus::Up => (if matches!(stop, Self::Crash(_)) { "Crash" } else { "Kill" }, stop),
             ServerStatus::Paused => ("Resume", Self::Resume(server)),
@@ -97,7 +97,7 @@ impl Action {
     }
 
     /// The label and the action of the button on a running site that can be taken offline.
-    pub(crate) fn of_site_button(site: ServerId, view: &View) -> (&'static str, Self) {
+    pub(crate) fn site_button(site: ServerId, view: &View) -> (&'static str, Self) {
         let mut links = view.links.iter().filter(|link| [link.first, link.second].contains(&site.into()));
         let is_cut =
             view.servers.len() > 1 && links.all(|link| link.cut || matches!(link.second, NodeId::Coordinator(_)));

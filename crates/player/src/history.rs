@@ -32,12 +32,12 @@ pub(crate) struct HistoryPanel {
     state: HistoryState,
 }
 
-/// The type of [`HistoryPanel::of`]. A run calls it through this, so that it can be downloaded on demand.
+/// The type of [`HistoryPanel::new`]. A run calls it through this, so that it can be downloaded on demand.
 pub(crate) type Judge = fn(&Session, &View, Option<HistoryPanel>) -> HistoryPanel;
 
 impl HistoryPanel {
     /// The panel for all that was run so far. It stays as it is while the visitor looks at the past.
-    pub(crate) fn of(session: &Session, view: &View, before: Option<Self>) -> Self {
+    pub(crate) fn new(session: &Session, view: &View, before: Option<Self>) -> Self {
         let open = view.operations.iter().filter(|operation| operation.ended.is_none()).count();
         let state = HistoryState {
             last_operation: view.operations.last().map(|operation| operation.id.0),

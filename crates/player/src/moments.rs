@@ -11,7 +11,6 @@ const RESOLUTION: Span = Span::from_millis(1);
 
 /// A moment that matters.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Moment {
     /// Its time.
     pub at: Time,

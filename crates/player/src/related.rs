@@ -17,13 +17,13 @@ fn all() -> impl Iterator<Item = Related> {
 }
 
 impl Related {
-    pub(crate) fn of_story(slug: &str) -> Option<Self> {
+    pub(crate) fn for_story(slug: &str) -> Option<Self> {
         all().find(|related| related.stories.split(' ').any(|story| story == slug))
     }
 
     /// The line of a lesson of the built-in course.
     #[must_use]
-    pub fn of_lesson(id: &str) -> Option<Self> {
+    pub fn for_lesson(id: &str) -> Option<Self> {
         all().find(|related| related.lesson == id)
     }
 
@@ -58,10 +58,10 @@ mod tests {
         let course = std::fs::read_to_string(root.join("exercises/course.toml")).unwrap();
         let course = replicarium_course::Course::read("course.toml", &course).unwrap();
         for (slug, _) in Scenario::listed() {
-            assert!(Related::of_story(slug).is_some(), "related.txt lacks the story {slug}");
+            assert!(Related::for_story(slug).is_some(), "related.txt lacks the story {slug}");
         }
         for entry in course.lessons() {
-            assert!(Related::of_lesson(&entry.id).is_some(), "related.txt lacks the lesson {}", entry.id);
+            assert!(Related::for_lesson(&entry.id).is_some(), "related.txt lacks the lesson {}", entry.id);
         }
         for Related { manual, lesson, stories } in all() {
             assert!(root.join(format!("docs/{manual}.md")).is_file(), "there is no page {manual}");

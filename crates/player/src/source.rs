@@ -23,7 +23,7 @@ pub(crate) enum Source {
 
 impl Source {
     /// A scenario under its own seed.
-    pub(crate) fn of(scenario: Arc<Scenario>) -> Self {
+    pub(crate) fn from_scenario(scenario: Arc<Scenario>) -> Self {
         let seed = scenario.seed;
         Self::Scenario(scenario, seed)
     }
@@ -56,7 +56,7 @@ pub(crate) struct Stories {
 
 part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
     built_in,
-    of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
+    of_link: |link| Opening::from_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
     of_saved: |bytes| match StoredBranches::read(bytes) {
         Ok(stored) => Ok(stored.opening()),
         Err(error) => Err(format!("The run that this tab kept can't be opened: {error}.")),
@@ -73,7 +73,7 @@ pub(crate) fn loaded_stories() -> Result<Stories, String> {
 /// The run that the website begins with. A part with the reader of scenarios must be loaded first.
 pub(crate) fn website() -> Result<Source, String> {
     let scenario = with_settings(&Scenario::free_play(), &replicarium_table::website::settings());
-    scenario.map(|scenario| Source::of(Arc::new(scenario))).map_err(|error| refusal(&error))
+    scenario.map(|scenario| Source::from_scenario(Arc::new(scenario))).map_err(|error| refusal(&error))
 }
 
 /// The built-in scenario with this slug.

@@ -6,7 +6,6 @@ use crate::gallery::GALLERY;
 
 /// The scenarios about one subject.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Topic {
     /// The subject.
     pub title: &'static str,
@@ -16,7 +15,6 @@ pub struct Topic {
 
 /// A built-in scenario.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Example {
     /// Its name in addresses.
     pub slug: &'static str,

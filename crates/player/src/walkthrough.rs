@@ -103,7 +103,7 @@ pub fn steps_of(session: &Session) -> Result<Vec<Step>, String> {
         let fork = steps.last().and_then(|earlier| Fork::between(session, earlier, step.variation));
         steps.push(Step {
             at,
-            caption: Some(Caption::of_step(step)),
+            caption: Some(Caption::from_step(step)),
             highlight: step.highlight.clone(),
             variation: step.variation,
             fork,
@@ -114,7 +114,7 @@ pub fn steps_of(session: &Session) -> Result<Vec<Step>, String> {
 
 impl Walkthrough {
     /// The story of a session, if it has steps. The narrator has the run until a step is shown.
-    pub(crate) fn of(session: &Session) -> Result<Option<Self>, String> {
+    pub(crate) fn from_session(session: &Session) -> Result<Option<Self>, String> {
         let steps = steps_of(session)?;
         Ok((!steps.is_empty()).then(|| Self {
             untouched: session.clone(),
@@ -127,7 +127,7 @@ impl Walkthrough {
 
     /// Adapts a story that a search wrote: it uses the stage's words, and starts with an `opening` step that shows the
     /// cluster beforehand.
-    pub(crate) fn of_search(mut self, opening: &str) -> Self {
+    pub(crate) fn with_search_opening(mut self, opening: &str) -> Self {
         let view = self.untouched.view();
         for caption in self.steps.iter_mut().filter_map(|step| step.caption.as_mut()) {
             caption.parts.iter_mut().for_each(|(_, text)| *text = in_plain_words(text, &view));
@@ -251,7 +251,7 @@ impl Walkthrough {
     /// A step's run at its start. It was opened once already, to check the step.
     fn open_run(&self, index: usize, shown: &Run) -> Option<Run> {
         let step = &self.untouched.steps()[index.saturating_sub(usize::from(self.has_opening))];
-        Some(Run::of_story(self.untouched.run_of_step(step).ok()?, shown))
+        Some(Run::for_story(self.untouched.run_of_step(step).ok()?, shown))
     }
 
     /// The run that the story showed before a step's run, at its last step. It doesn't matter how far the reader has

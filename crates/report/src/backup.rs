@@ -10,7 +10,6 @@ use super::span_milliseconds;
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BackupReport {
     /// Its name.
     pub name: String,
@@ -33,7 +32,6 @@ pub struct BackupReport {
 /// A file in a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct BackupFileReport {
     /// The name of the file.
     pub file: String,
@@ -45,7 +43,6 @@ pub struct BackupFileReport {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RecoveryReport {
     /// The name of the backup.
     pub backup: String,

@@ -11,7 +11,6 @@ const EXAMPLES_LIMIT: usize = 10;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ConsistencySummary {
     /// Whether every file's history is linearizable.
     #[cfg_attr(feature = "api", tsify(type = "\"yes\" | \"no\" | \"unknown\""))]

@@ -11,7 +11,6 @@ use super::span_milliseconds;
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DatabaseReport {
     /// The system's keyword.
     pub system: String,
@@ -55,7 +54,6 @@ pub struct DatabaseReport {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DatabaseRowReport {
     /// The kind of failure, such as `power-cut`.
     pub failure: String,
@@ -81,7 +79,6 @@ pub struct DatabaseRowReport {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ImpactReport {
     /// Its kind, `not-found`, or `unknown` if the real system may do worse than the runs did.
     pub kind: String,
@@ -95,7 +92,6 @@ pub struct ImpactReport {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DatabaseRemedyReport {
     /// The changes in the system's own syntax.
     pub lines: Vec<String>,
@@ -115,7 +111,6 @@ pub struct DatabaseRemedyReport {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ConfigurationKeyReport {
     /// The name of the file.
     pub file: String,

@@ -60,7 +60,6 @@ pub struct MetricsReport {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ServiceMetricsReport {
     /// Its name.
     pub name: String,

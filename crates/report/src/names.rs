@@ -8,7 +8,6 @@ use super::node_name;
 /// The name of a server, a zone or a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct NameReport {
     /// Its ID, as the other fields write it: `S1`, `Zone A` or `client 1`.
     pub id: String,

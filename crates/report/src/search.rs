@@ -9,7 +9,6 @@ use super::span_milliseconds;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SearchReport {
     /// The result in a few sentences.
     pub sentence: String,
@@ -25,7 +24,6 @@ pub struct SearchReport {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CounterexampleReport {
     /// The failure that it shows.
     #[cfg_attr(feature = "api", tsify(type = "SearchGoal"))]
@@ -54,7 +52,6 @@ pub struct CounterexampleReport {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SearchStepReport {
     /// Its time, in milliseconds since the initial files were written.
     pub after_ms: f64,
@@ -66,7 +63,6 @@ pub struct SearchStepReport {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SearchRemedyReport {
     /// What to change and how that was tested, or why there is no remedy.
     pub sentence: String,
@@ -80,7 +76,6 @@ pub struct SearchRemedyReport {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CoverageReport {
     /// The rest of this report, and what the search left out, in words.
     pub sentences: Vec<String>,

@@ -9,7 +9,6 @@ use super::{FulfilmentLabel, span_milliseconds};
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct StoryStepReport {
     /// The step's text, without emphasis.
     pub text: String,

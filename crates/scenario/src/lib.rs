@@ -35,7 +35,6 @@ pub use limits::{
     RATE_LIMIT_PER_SECOND, RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, SERVICES_LIMIT, STEP_CONDITIONS_LIMIT,
     STEP_TEXT_LIMIT_CHARACTERS, STEPS_LIMIT, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRIES_LIMIT,
 };
-#[doc(hidden)]
 pub use on_demand::load_reader;
 use on_demand::reader;
 pub use presentation::{Presentation, ScenarioView};
@@ -45,7 +44,6 @@ pub use replicarium_engine::notation::{exact as exact_span, shown as shown_span,
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::{BackupSettings, Command, Placement, WorldSettings};
 use replicarium_systems::Configuration;
-#[doc(hidden)]
 pub use retrying_client::retrying_client;
 pub use sections::bad_value::{BadValue, ValueTest};
 pub use sections::plan::{command_from_text, commands_from_text, parse_command, parse_commands};
@@ -62,11 +60,9 @@ pub use typed_input::command::command_from_line;
 pub use typed_input::setting::{from_the_beginning, nearest_setting, override_from_line, setting_from_line};
 pub use writer::command::{abridged_command_text, command_text, toml_string};
 pub use writer::settings::with_setting;
-#[doc(hidden)]
 pub use writer::values;
 
 /// The parser's internals that sessions and exercises need. Not part of the released interface.
-#[doc(hidden)]
 pub mod embedding {
     pub use crate::error::Problem;
     pub use crate::file::{SCHEMA, unknown_setting};

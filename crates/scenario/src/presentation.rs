@@ -7,7 +7,6 @@ use crate::{BadValue, StagePart, StoryStep};
 
 /// The parts of a scenario that concern only its reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Presentation {
     /// The names of its servers, zones and clients.
     pub names: Names,
@@ -20,14 +19,12 @@ pub struct Presentation {
     /// The numbers of the variations that are undone runs, from 1.
     pub undone: Vec<usize>,
     /// The values that the stage marks as bad.
-    #[doc(hidden)]
     pub bad: Vec<BadValue>,
 }
 
 /// A view of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename_all = "lowercase"))]
-#[non_exhaustive]
 pub enum ScenarioView {
     /// Every file on every server.
     Table,

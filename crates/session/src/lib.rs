@@ -10,12 +10,8 @@ pub mod analysis;
 mod session;
 
 pub use session::HEADLESS_TITLE;
-#[doc(hidden)]
 pub use session::InterpreterTimeouts;
-#[doc(hidden)]
-#[doc(hidden)]
 pub use session::RunInput;
-#[doc(hidden)]
 pub use session::load_reader_and_judge;
 pub use session::{
     Anomaly, BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,

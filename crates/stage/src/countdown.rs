@@ -37,7 +37,7 @@ pub(crate) fn needs_coordinator(view: &View) -> bool {
 impl Countdown {
     /// Unless the picture `has_coordinator`, only a server that has gone silent has one.
     #[must_use]
-    pub fn of(server: &ServerView, session: &Session, view: &View, has_coordinator: bool) -> Option<Self> {
+    pub fn new(server: &ServerView, session: &Session, view: &View, has_coordinator: bool) -> Option<Self> {
         let is_silent = server.status != ServerStatus::Up || is_cut_off(server.id, view);
         if !is_silent && !has_coordinator {
             return None;

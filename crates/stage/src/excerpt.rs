@@ -36,11 +36,11 @@ pub fn recent_contents(file: FileId, session: &Session, view: &View) -> Vec<Cont
 impl Excerpt {
     /// Compares a text with the first of the `recent` contents that differs. Returns `None` if it is not a text.
     #[must_use]
-    pub fn of(content: &Content, recent: &[Content]) -> Option<Self> {
+    pub fn new(content: &Content, recent: &[Content]) -> Option<Self> {
         let beginning = short_text(content)?;
         let bytes = content.bytes().trim_ascii_end();
         let Some(other) = recent.iter().find(|other| *other != content) else {
-            return Some(Self::of_label(&beginning));
+            return Some(Self::from_label(&beginning));
         };
         let same = bytes.iter().zip(other.bytes()).take_while(|(own, other)| own == other).count();
         let (start, rest) = bytes.split_at(word_start(bytes, same.min(bytes.len().saturating_sub(1))));
@@ -62,7 +62,7 @@ impl Excerpt {
 
     /// Short texts mostly differ in their last word.
     #[must_use]
-    pub fn of_label(text: &str) -> Self {
+    pub fn from_label(text: &str) -> Self {
         match text.rsplit_once(' ') {
             Some((start, rest)) if text.len() <= LABEL_BYTES && start.chars().count() >= SHORTEST_START => {
                 Self { start: format!("{start} "), rest: rest.to_owned() }
@@ -114,7 +114,7 @@ mod tests {
 
     fn cut(text: &str, other: &str, characters: usize) -> String {
         let recent = [text, other].map(|one| Content::new(one.as_bytes()));
-        Excerpt::of(&recent[0], &recent).unwrap().within(characters)
+        Excerpt::new(&recent[0], &recent).unwrap().within(characters)
     }
 
     #[test]

@@ -27,7 +27,7 @@ impl Flight {
     /// The message's position on its path at this time. With reduced motion it rests, an update past the midpoint so that
     /// two sites' updates don't meet.
     #[must_use]
-    pub fn of(message: &MessageView, route: &Route, now: Time, reduced_motion: bool) -> Self {
+    pub fn new(message: &MessageView, route: &Route, now: Time, reduced_motion: bool) -> Self {
         let clearance = if message.kind == MessageKind::Heartbeat { HEARTBEAT_CLEARANCE } else { CLEARANCE };
         Self::within(message, route, now, reduced_motion, (clearance / route.length().max(1.0)).min(0.3))
     }

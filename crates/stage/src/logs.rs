@@ -128,7 +128,7 @@ fn state(server: &ConsensusServerView) -> String {
 impl Logs {
     /// The last [`COLUMNS_LIMIT`] indices of a group.
     #[must_use]
-    pub fn of(view: &ConsensusView, session: &Session) -> Self {
+    pub fn new(view: &ConsensusView, session: &Session) -> Self {
         let names = session.names();
         let last_of = |server: &ConsensusServerView| server.snapshot_index + server.log.len() as u64;
         let last = view.servers.iter().map(last_of).max().unwrap_or(0);
@@ -193,7 +193,7 @@ fn draw(cell: &Cell, is_large: bool) -> Html {
         Cell::Entry { term, is_committed, label, summary } => (
             classes!(format!("term-{}", term % 6), is_committed.then_some("committed")),
             if is_large {
-                html! { <><small>{ format!("term {term}") }</small><bdi>{ Excerpt::of_label(summary).draw() }</bdi></> }
+                html! { <><small>{ format!("term {term}") }</small><bdi>{ Excerpt::from_label(summary).draw() }</bdi></> }
             } else {
                 term.to_string().into()
             },

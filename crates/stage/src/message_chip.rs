@@ -82,7 +82,7 @@ fn width_of(text: &str) -> f64 {
 
 impl MessageChip {
     /// The chip on its route, clear of both ends. `size` is relative to the usual one.
-    pub(crate) fn of(
+    pub(crate) fn new(
         message: &MessageView,
         file: Option<FileId>,
         label: &str,

@@ -95,7 +95,7 @@ impl Painter {
     /// Clears the canvas for a frame of so many messages; none if there is nothing to draw.
     fn begin(&mut self, canvas: &HtmlCanvasElement, extent: Extent, messages: usize) -> Option<()> {
         if self.target.as_ref().is_none_or(|target| target.canvas != *canvas) {
-            self.target = Target::of(canvas);
+            self.target = Target::from_canvas(canvas);
             self.sprites = Sprites::default();
         }
         let target = self.target.as_ref()?;
@@ -139,7 +139,7 @@ impl Painter {
         let is_heartbeat = |message: &&&MessageView| message.kind == MessageKind::Heartbeat;
         for message in single.iter().filter(is_heartbeat).chain(single.iter().filter(|one| !is_heartbeat(one))) {
             let Some(route) = surface.route(message.from, message.to) else { continue };
-            let flight = Flight::of(message, &route, now, target.reduced_motion);
+            let flight = Flight::new(message, &route, now, target.reduced_motion);
             let is_copied = flight.dying.is_none()
                 && scale <= 3.5
                 && self.sprites.put(&target.context, &target.palette, message, &flight, (scale, size)).is_some();
@@ -165,7 +165,7 @@ impl Painter {
 }
 
 impl Target {
-    fn of(canvas: &HtmlCanvasElement) -> Option<Self> {
+    fn from_canvas(canvas: &HtmlCanvasElement) -> Option<Self> {
         let window = web_sys::window()?;
         let motion = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
         Some(Self {
@@ -285,7 +285,7 @@ pub(crate) fn take_chips(
     messages.retain(|message| {
         let Some(route) = surface.route(message.from, message.to) else { return true };
         let chip = |text: &str| {
-            MessageChip::of(message, surface.file(message), text, &route, now, is_resting, surface.symbol_size())
+            MessageChip::new(message, surface.file(message), text, &route, now, is_resting, surface.symbol_size())
         };
         let chip = surface.contents(message).and_then(chip).or_else(|| chip(&surface.label(message)));
         let Some(mut chip) = chip else { return true };

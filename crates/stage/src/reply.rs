@@ -22,7 +22,7 @@ pub enum Reply {
 impl Reply {
     /// None unless this is a server's reply to a client.
     #[must_use]
-    pub fn of(message: &MessageView, session: &Session, view: &View) -> Option<Self> {
+    pub fn new(message: &MessageView, session: &Session, view: &View) -> Option<Self> {
         if message.kind != MessageKind::Answer {
             return None;
         }

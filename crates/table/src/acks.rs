@@ -40,7 +40,7 @@ pub struct AckPanel {
 }
 
 impl AckPanel {
-    pub fn of(server: &ServerView, session: &Session, view: &View) -> Option<Self> {
+    pub fn new(server: &ServerView, session: &Session, view: &View) -> Option<Self> {
         // A chain's head gets one ack for all its members.
         if server.status != ServerStatus::Up || server.groups.iter().any(|group| group.station.is_some()) {
             return None;
@@ -49,7 +49,7 @@ impl AckPanel {
         let queued = session.window(server.id)?.queued;
         let next = queued.first().map(|file| {
             let write = first_queued_write(&queued, session, view);
-            let payload = write.and_then(|write| Payload::of_operation(write, session, view));
+            let payload = write.and_then(|write| Payload::from_operation(write, session, view));
             Update { file: *file, payload: payload.unwrap_or(Payload::UPDATE), slots: Vec::new() }
         });
         let current = primary.current();
@@ -108,7 +108,7 @@ impl Primary<'_> {
             }
         }
         let slot = |index: usize| Slot { server: (senders.len() == acks).then(|| senders[index]), is_filled: true };
-        let payload = Payload::of_operation(operation, self.session, self.view).unwrap_or(Payload::UPDATE);
+        let payload = Payload::from_operation(operation, self.session, self.view).unwrap_or(Payload::UPDATE);
         Some(Update { file, payload, slots: (0..acks).map(slot).collect() })
     }
 }

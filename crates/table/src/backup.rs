@@ -95,7 +95,7 @@ pub struct RestorePreview {
 }
 
 impl RestorePreview {
-    pub fn of(view: &View, grid: &Grid, only: Option<FileId>) -> Self {
+    pub fn new(view: &View, grid: &Grid, only: Option<FileId>) -> Self {
         let mut preview = Self::default();
         for row in grid.rows.iter().filter(|row| only.is_none_or(|file| file == row.file)) {
             preview.only = only.map(|_| row.name.clone());

@@ -47,7 +47,7 @@ pub enum BackupDecision {
 /// Why no backup can be made, and what would help.
 pub fn decide(task: BackupTask, session: &Session) -> Result<BackupDecision, String> {
     let view = session.view();
-    let grid = Grid::of(session, &view);
+    let grid = Grid::new(session, &view);
     let backups = session.backups();
     Ok(match task {
         // A scenario's own backup has its own rules for what it skips and keeps.
@@ -56,7 +56,7 @@ pub fn decide(task: BackupTask, session: &Session) -> Result<BackupDecision, Str
         }
         BackupTask::BackUp | BackupTask::Replace => {
             let prepared =
-                prepared(session)?.ok_or_else(|| backup_refusal(&Situation::of(session, &view, &grid, true)))?;
+                prepared(session)?.ok_or_else(|| backup_refusal(&Situation::new(session, &view, &grid, true)))?;
             let dropped = dropped_by_snapshot(&prepared, &grid);
             if task == BackupTask::BackUp && !dropped.is_empty() {
                 BackupDecision::Ask(BackupQuestion::Replace(dropped))
@@ -65,7 +65,7 @@ pub fn decide(task: BackupTask, session: &Session) -> Result<BackupDecision, Str
             }
         }
         BackupTask::Restore(only) | BackupTask::PreviewRestore(only) => {
-            let mut preview = RestorePreview::of(&view, &grid, only);
+            let mut preview = RestorePreview::new(&view, &grid, only);
             if backups.len() > 1 {
                 preview.backup = backups.into_iter().find(|one| one.point.is_some()).map(|one| one.settings.name);
             }

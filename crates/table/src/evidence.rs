@@ -78,7 +78,7 @@ pub struct Visit {
 }
 
 impl Visit {
-    fn of(call: &CallView) -> Option<Self> {
+    fn from_call(call: &CallView) -> Option<Self> {
         let content = call.copy.as_ref()?.content.clone()?;
         Some(Self { server: call.server?, content, started: call.started, ended: visitors::served_at(call)? })
     }
@@ -96,7 +96,7 @@ impl StaleRead {
     pub fn find(since: Time, service: &Service, session: &Session) -> Option<Self> {
         let calls = session.world().traffic(service.id);
         let visits: Vec<_> =
-            calls.iter().filter_map(|call| Some((Visit::of(call)?, visitors::version(call)?))).collect();
+            calls.iter().filter_map(|call| Some((Visit::from_call(call)?, visitors::version(call)?))).collect();
         let visits = || visits.iter().filter(|(visit, _)| visit.ended >= since);
         let pairs = visits().filter_map(|(later, old)| {
             let (first, _) = visits().find(|(first, new)| new > old && first.ended < later.started)?;

@@ -69,10 +69,10 @@ impl Grid {
 
 impl Monitor {
     /// None without a service.
-    pub fn of(session: &Session, grid: &Grid, verdicts: &Verdicts) -> Option<Self> {
+    pub fn new(session: &Session, grid: &Grid, verdicts: &Verdicts) -> Option<Self> {
         let shown = grid.shown_service()?;
         Some(Self {
-            visitors: Visitors::of(shown, verdicts.get(&shown.name)?, session),
+            visitors: Visitors::new(shown, verdicts.get(&shown.name)?, session),
             queues: grid.services.iter().map(|service| visitors::queues(service, session)).collect(),
             dots: visitors::dots(session),
             verdicts: verdicts.clone(),
@@ -82,7 +82,7 @@ impl Monitor {
 
     /// Brings what the visitors get up to date. Returns whether a text has changed.
     pub(crate) fn follow_visitors(&mut self, session: &Session, grid: &Grid) -> bool {
-        let Some(now) = Self::of(session, grid, &self.verdicts) else { return false };
+        let Some(now) = Self::new(session, grid, &self.verdicts) else { return false };
         let has_new_text = !now.visitors.has_same_text(&self.visitors);
         *self = Self { has_marks: self.has_marks, ..now };
         has_new_text

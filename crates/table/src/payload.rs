@@ -24,7 +24,7 @@ pub enum Payload {
 impl Payload {
     pub(super) const UPDATE: Self = Self::Other("update");
 
-    pub(super) fn of_operation(operation: OperationId, session: &Session, view: &View) -> Option<Self> {
+    pub(super) fn from_operation(operation: OperationId, session: &Session, view: &View) -> Option<Self> {
         match view.operations.iter().rfind(|one| one.id == operation).map(|one| one.kind) {
             Some(OperationKind::Delete) => Some(Self::Deletion),
             Some(OperationKind::Read) => Some(Self::Other("read")),
@@ -33,8 +33,8 @@ impl Payload {
         }
     }
 
-    pub(super) fn of_message(message: &MessageView, row: Option<&FileRow>, session: &Session, view: &View) -> Self {
-        let carried = || Self::of_operation(*session.operations_in(message.id).last()?, session, view);
+    pub(super) fn from_message(message: &MessageView, row: Option<&FileRow>, session: &Session, view: &View) -> Self {
+        let carried = || Self::from_operation(*session.operations_in(message.id).last()?, session, view);
         // Otherwise the servers exchange shards, edits or several siblings.
         let is_whole = row.is_some_and(|row| {
             !row.protocol.splits_files()
@@ -49,7 +49,7 @@ impl Payload {
                 content.filter(|_| is_whole).unwrap_or(Self::Other("copy"))
             }
             MessageKind::Ack => Self::Ack,
-            MessageKind::Answer => match Reply::of(message, session, view) {
+            MessageKind::Answer => match Reply::new(message, session, view) {
                 Some(Reply::Contents(_, content)) => Self::Content(content),
                 Some(Reply::Ok) => Self::Ok,
                 Some(Reply::Other(words)) => Self::Other(words),
@@ -78,7 +78,7 @@ fn unchanged_copy(message: &MessageView, row: &FileRow, view: &View) -> Option<P
 
 /// A full copy names only its group, which often has a single file.
 pub(super) fn file_of(message: &MessageView, grid: &Grid, session: &Session, view: &View) -> Option<FileId> {
-    if let Some(Reply::Contents(file, _)) = Reply::of(message, session, view) {
+    if let Some(Reply::Contents(file, _)) = Reply::new(message, session, view) {
         return Some(file);
     }
     if message.file.is_some() || message.kind != MessageKind::FullCopy {

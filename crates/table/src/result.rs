@@ -14,14 +14,14 @@ pub struct ClientResult {
 }
 
 impl ClientResult {
-    pub fn of(client: &Client) -> Option<Self> {
+    pub fn from_client(client: &Client) -> Option<Self> {
         Some(Self { client: client.id, name: client.name.clone(), outcome: client.outcome.clone()? })
     }
 
     /// The cells show what a write has done, but nothing else shows what a read got.
-    pub fn of_last_read(session: &Session, view: &View) -> Option<Self> {
+    pub fn from_last_read(session: &Session, view: &View) -> Option<Self> {
         let read = view.operations.last().filter(|last| last.kind == OperationKind::Read && last.ended.is_some())?;
-        let outcome = Outcome::of(read.client, session, view, true)?;
+        let outcome = Outcome::new(read.client, session, view, true)?;
         Some(Self { client: read.client, name: client_name(read.client, view, &session.names()), outcome })
     }
 }

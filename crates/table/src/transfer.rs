@@ -43,7 +43,7 @@ pub struct Transfer {
 
 impl Transfer {
     pub fn all(messages: &[MessageView], grid: &Grid, session: &Session, view: &View) -> Vec<Self> {
-        let mut all: Vec<Self> = messages.iter().map(|one| Self::of_message(one, grid, session, view)).collect();
+        let mut all: Vec<Self> = messages.iter().map(|one| Self::from_message(one, grid, session, view)).collect();
         if grid.backup_time.is_some()
             && let Some(last) = last_change(session, view)
             && matches!(last.kind, EventKind::BackupTaken { .. })
@@ -58,7 +58,7 @@ impl Transfer {
             );
         }
         for failover in grid.failovers.iter().filter(|failover| failover.is_badge_moving(view.now)) {
-            all.extend(Self::of_badge(*failover, grid.roles.leader));
+            all.extend(Self::from_badge(*failover, grid.roles.leader));
         }
         all
     }
@@ -67,10 +67,10 @@ impl Transfer {
         Self { from, to, file: None, payload, enters_cell: false, sent, arrives, lost: None, is_doomed: false }
     }
 
-    fn of_message(message: &MessageView, grid: &Grid, session: &Session, view: &View) -> Self {
+    fn from_message(message: &MessageView, grid: &Grid, session: &Session, view: &View) -> Self {
         let file = file_of(message, grid, session, view);
         let row = grid.rows.iter().map(AsRef::as_ref).find(|row| Some(row.file) == file);
-        let payload = Payload::of_message(message, row, session, view);
+        let payload = Payload::from_message(message, row, session, view);
         let mut from = message.from.into();
         let mut enters_cell = payload.is_data() && !message.doomed && message.kind != MessageKind::Answer;
         if message.kind == MessageKind::Request {
@@ -88,7 +88,7 @@ impl Transfer {
     }
 
     /// A message of a service's traffic. An answer is told from a call by its payload.
-    pub(super) fn of_call(message: &MessageView) -> Self {
+    pub(super) fn from_call(message: &MessageView) -> Self {
         let payload = if message.kind == MessageKind::Answer { Payload::Ok } else { Payload::Other("") };
         let plain = Self::new(message.from.into(), message.to.into(), payload, message.sent, message.arrives);
         Self { lost: message.lost, is_doomed: message.doomed, ..plain }
@@ -105,7 +105,7 @@ impl Transfer {
         Some(Self { file: Some(row.file), enters_cell: true, ..plain })
     }
 
-    fn of_badge(Failover { old, phase }: Failover, role: &'static str) -> Option<Self> {
+    fn from_badge(Failover { old, phase }: Failover, role: &'static str) -> Option<Self> {
         let FailoverPhase::TakenOver { by, at } = phase else { return None };
         Some(Self::new(Place::Server(old), Place::Server(by), Payload::Role(role), at, at + BADGE_FLIGHT))
     }

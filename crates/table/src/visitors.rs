@@ -107,7 +107,7 @@ pub(crate) fn version(call: &CallView) -> Option<(Epoch, Version)> {
 }
 
 impl Calls {
-    fn of(service: &Service, session: &Session) -> Self {
+    fn new(service: &Service, session: &Session) -> Self {
         let all = session.world().traffic(service.id);
         let changes_file = |timed: &&TimedCommand| match &timed.command {
             Command::SetService { options, .. } => options.iter().any(|one| matches!(one, ServiceOption::Reads(_))),
@@ -163,7 +163,7 @@ pub(crate) fn rounded_wait(wait: Span) -> Span {
 
 /// The calls from a time up to the first that still waits. Later ones would count only if they were refused at once.
 pub(crate) fn ended_since(since: Time, service: &Service, session: &Session) -> Vec<Bar> {
-    let recent = Calls::of(service, session);
+    let recent = Calls::new(service, session);
     let mut bars = Vec::new();
     let mut is_past_waiting = false;
     for call in recent.all.iter().filter(|call| call.started >= since) {
@@ -203,8 +203,8 @@ fn last_downtime(session: &Session, calls: &[CallView]) -> Option<Downtime> {
 }
 
 impl Visitors {
-    pub fn of(service: &Service, verdict: &Verdict, session: &Session) -> Self {
-        let recent = Calls::of(service, session);
+    pub fn new(service: &Service, verdict: &Verdict, session: &Session) -> Self {
+        let recent = Calls::new(service, session);
         let calls = &recent.all;
         let downtime = last_downtime(session, calls);
         let bar = |call: &CallView| Bar {
@@ -309,5 +309,11 @@ pub fn dots(session: &Session) -> Vec<Transfer> {
             && ![message.from, message.to].iter().any(|end| matches!(end, NodeId::Coordinator(_)))
             && session.world().carries_traffic(message.id)
     };
-    session.messages().into_iter().filter(is_dot).take(DOTS_LIMIT).map(|message| Transfer::of_call(&message)).collect()
+    session
+        .messages()
+        .into_iter()
+        .filter(is_dot)
+        .take(DOTS_LIMIT)
+        .map(|message| Transfer::from_call(&message))
+        .collect()
 }

@@ -17,11 +17,11 @@ pub struct Wait {
 impl Wait {
     pub fn all(session: &Session, view: &View) -> Vec<Self> {
         let queues = ServiceQueue::all(session, view);
-        let of = |server: &ServerView| Self::at(server.id, Countdown::of(server, session, view, false), &queues);
+        let of = |server: &ServerView| Self::at(server.id, Countdown::new(server, session, view, false), &queues);
         view.servers.iter().filter_map(of).collect()
     }
 
-    pub fn of_scene(scene: &Scene) -> Vec<Self> {
+    pub fn from_scene(scene: &Scene) -> Vec<Self> {
         let of = |card: &Card| Self::at(card.id, card.countdown.clone(), &scene.queues);
         scene.cards.iter().filter_map(of).collect()
     }

@@ -25,7 +25,7 @@ impl Log {
     pub fn next(&self, epoch: Epoch, write: Write) -> Arc<Update> {
         let Write { file, change, id } = write;
         let position = Position { epoch, index: self.end() + 1 };
-        Arc::new(Update::of(self.files.get(&file), position, file, change, id))
+        Arc::new(Update::new(self.files.get(&file), position, file, change, id))
     }
 
     /// Puts an update at its position, discarding any updates at or after that position.

@@ -57,7 +57,7 @@ fn an_excerpt_has_one_students_chosen_exercises_and_names_nobody_outside_an_assi
 
 #[test]
 fn a_second_id_gets_its_own_answers_and_the_teacher_hears_of_the_first() {
-    let mut tab = Tab::of(student("a"), 1);
+    let mut tab = Tab::new(student("a"), 1);
     tab.progress.set_name(&tab.learner, "Student A", 1);
     tab.submit(&exercise("which-gone", 3), false, 2);
     tab.submit(&exercise("lose-memo", 3), true, 3);
@@ -120,7 +120,7 @@ fn an_exported_file_survives_an_erasure_but_another_tab_doesnt() {
 
 #[test]
 fn a_backup_has_the_present_students_work_and_no_trace_of_another() {
-    let mut tab = Tab::of(student("first-id"), 1);
+    let mut tab = Tab::new(student("first-id"), 1);
     tab.progress.set_name(&tab.learner, "First Name", 1);
     tab.submit(&exercise("lose-memo", 1), true, 2);
     tab.switch_to(student("second-id"), 3);
@@ -183,7 +183,7 @@ fn in_practice_a_slip_takes_back_one_variant_and_earns_no_points() {
     assert!(tab.standing("in-a-row").has_passed());
 
     for learner in [student("a"), Learner::default().in_assessment(true)] {
-        let mut graded = Tab::of(learner, 1);
+        let mut graded = Tab::new(learner, 1);
         assert_eq!(counts(&mut graded)[4..], [1, 2]);
         assert!(!graded.standing("in-a-row").is_done());
     }

@@ -109,7 +109,7 @@ fn id_of(learner: &Learner) -> String {
 fn play(seed: u64, learners: &[Learner]) -> (Computer, Vec<Progress>) {
     let mut rng = Rng::with_seed(seed);
     let exercises: Vec<[Exercise; 4]> = (1..=LAST_REVISION).map(|number| IDS.map(|id| exercise(id, number))).collect();
-    let tab = Tab::of(learners[0].clone(), 0);
+    let tab = Tab::new(learners[0].clone(), 0);
     let computer = Computer { tabs: [tab.clone(), tab], ..Computer::default() };
     let mut computers = [computer.clone(), computer];
     let mut revision = 0;

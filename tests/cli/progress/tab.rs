@@ -81,7 +81,10 @@ fn graded(exercise: &Exercise, submission: &Submission) -> Grade {
 /// The right submission to a variant, or one that is wrong or only partly right.
 fn submission(exercise: &Exercise, is_right: bool) -> Submission {
     let Some(question) = exercise.asked().next() else {
-        return Submission::of(exercise, if is_right { exercise.solutions.first() } else { exercise.wrong.last() });
+        return Submission::from_exercise(
+            exercise,
+            if is_right { exercise.solutions.first() } else { exercise.wrong.last() },
+        );
     };
     let mut options = question.answers.iter().map(|option| Submission {
         answers: BTreeMap::from([(question.id.clone(), option.id.clone())]),
@@ -97,7 +100,7 @@ pub struct Tab {
 }
 
 impl Tab {
-    pub fn of(learner: Learner, now: Timestamp) -> Self {
+    pub fn new(learner: Learner, now: Timestamp) -> Self {
         let mut tab = Self::default();
         tab.switch_to(learner, now);
         tab

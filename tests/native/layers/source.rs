@@ -62,7 +62,9 @@ impl Source {
             while !whole.ends_with(';') {
                 whole += lines.next().expect("a declaration has an end").trim();
             }
-            expand("", whole.trim_end_matches(';'), &mut |path: &str| source.imports.push(Import::of(path, is_public)));
+            expand("", whole.trim_end_matches(';'), &mut |path: &str| {
+                source.imports.push(Import::new(path, is_public));
+            });
         }
         source.texts = texts_of(&code);
         source
@@ -81,7 +83,7 @@ impl Source {
 }
 
 impl Import {
-    fn of(written: &str, is_public: bool) -> Self {
+    fn new(written: &str, is_public: bool) -> Self {
         let (path, alias) = written.split_once(" as ").map_or((written, None), |(path, alias)| (path, Some(alias)));
         let mut path: Vec<String> = path.trim().split("::").map(str::to_owned).collect();
         if path.last().is_some_and(|last| last == "self") {

@@ -141,7 +141,7 @@ fn an_exercise_of_version_2_is_graded_and_saved_again() {
     let copy = exercise.student_copy().expect("it can be saved");
     assert!(copy.contains("version = 2"), "{copy}");
     let copy = Exercise::parse("a.toml", &copy).expect("the copy opens");
-    let graded = grade(&copy, &Submission::of(&exercise, exercise.solutions.first())).expect("it is graded");
+    let graded = grade(&copy, &Submission::from_exercise(&exercise, exercise.solutions.first())).expect("it is graded");
     assert!(graded.passed && graded.score == graded.maximum, "{graded:?}");
 }
 

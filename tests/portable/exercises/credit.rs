@@ -51,7 +51,8 @@ fn triggering_the_election_bug_earns_points_and_the_first_revision_keeps_its_res
     let exercise = current("longest-log-wins");
     let trial = exercise.wrong.iter().find(|trial| trial.misses == ["lost"]);
     assert!(trial.is_some());
-    let score = |exercise: &Exercise| grade(exercise, &Submission::of(exercise, trial)).expect("it is graded").score;
+    let score =
+        |exercise: &Exercise| grade(exercise, &Submission::from_exercise(exercise, trial)).expect("it is graded").score;
     assert_eq!((score(&exercise), score(&first_revision("longest-log-wins"))), (2, 0));
 }
 
@@ -69,7 +70,9 @@ fn each_step_toward_a_missed_quorum_earns_a_point() {
     let exercise = current("miss-the-quorum");
     let scores = |graded: &Exercise| -> Vec<u32> {
         let trials = exercise.wrong.iter().chain(&exercise.solutions);
-        trials.map(|trial| grade(graded, &Submission::of(graded, Some(trial))).expect("it is graded").score).collect()
+        trials
+            .map(|trial| grade(graded, &Submission::from_exercise(graded, Some(trial))).expect("it is graded").score)
+            .collect()
     };
     assert_eq!(scores(&exercise), [1, 2, 3, 3]);
     assert_eq!(scores(&first_revision("miss-the-quorum")), [0, 0, 3, 3]);
@@ -110,7 +113,9 @@ fn each_wrong_attempt_of_a_build_challenge_gets_its_exact_score() {
     crate::parallel::for_each(
         crate::depth::sample(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), 3),
         |exercise| {
-            let score = |trial| grade(&exercise, &Submission::of(&exercise, Some(trial))).expect("it is graded").score;
+            let score = |trial| {
+                grade(&exercise, &Submission::from_exercise(&exercise, Some(trial))).expect("it is graded").score
+            };
             let scores: Vec<u32> = exercise.wrong.iter().map(score).collect();
             assert_eq!(scores, scores_of_wrong_attempts(&exercise.id), "{}", exercise.id);
         },

@@ -341,7 +341,8 @@ fn a_miss_names_the_cause_in_its_own_run() {
 #[test]
 fn a_sentence_about_a_rerun_says_so() {
     let exercise = current("miss-the-quorum");
-    let grade = grade(&exercise, &Submission::of(&exercise, exercise.wrong.last())).expect("it can be graded");
+    let grade =
+        grade(&exercise, &Submission::from_exercise(&exercise, exercise.wrong.last())).expect("it can be graded");
     let found: Vec<&str> = grade.criteria.iter().map(|one| one.found.as_str()).collect();
     assert!(found[0].starts_with("In a rerun with read quorum = 1, handoff every = never and"), "{found:?}");
     assert!(
@@ -354,7 +355,7 @@ fn a_sentence_about_a_rerun_says_so() {
 fn each_contribution_to_a_success_is_what_grading_without_it_gives() {
     for id in crate::depth::sample(["eight-nines", "survive-any-zone", "plan-the-recovery", "size-the-quorums"], 2) {
         let exercise = current(id);
-        let submission = Submission::of(&exercise, exercise.solutions.last());
+        let submission = Submission::from_exercise(&exercise, exercise.solutions.last());
         let mut ablation = Ablation::new(&exercise, &submission);
         while ablation.step() {}
         assert_eq!(ablation.found().len(), submission.overrides.len(), "{id}");

@@ -58,7 +58,7 @@ fn single_changes(exercise: &Exercise) -> Vec<Submission> {
     let mut designs = Vec::new();
     for base in [None, exercise.solutions.first()] {
         for setting in setting_values(exercise) {
-            let mut design = Submission::of(exercise, base);
+            let mut design = Submission::from_exercise(exercise, base);
             design.overrides.retain(|one| one.key != setting.key);
             design.overrides.push(setting);
             if exercise.varied(&design.overrides).is_ok() && !designs.contains(&design) {
@@ -124,7 +124,7 @@ fn a_design_that_loses_data_never_outscores_a_safe_one() {
         let safety = exercise.criteria.iter().filter(|one| safety_criteria(&exercise.id).contains(&one.id.as_str()));
         // A safe design may miss every other criterion.
         let least: u32 = safety.filter(|criterion| !criterion.already).map(|criterion| criterion.points).sum();
-        let wrong = exercise.wrong.iter().map(|trial| Submission::of(&exercise, Some(trial)));
+        let wrong = exercise.wrong.iter().map(|trial| Submission::from_exercise(&exercise, Some(trial)));
         for design in wrong.chain(crate::depth::sample(single_changes(&exercise), 2)) {
             let grade = grade(&exercise, &design).expect("it can be graded");
             assert!(is_safe(&grade) || grade.score <= least, "{}: {:?}", exercise.id, design.overrides);

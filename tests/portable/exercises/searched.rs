@@ -112,7 +112,7 @@ fn the_search_cannot_break_the_only_passing_design_for_quorums() {
     let search = "search = { kinds = ['crash', 'partition'], faults = 4, schedules = 600 }\n[[solution]]";
     let text = current("size-the-quorums").source.replacen("\n[[solution]]", search, 1);
     let exercise = Exercise::parse("size-the-quorums.toml", &text).expect("it parses");
-    let of = |trial| grade(&exercise, &Submission::of(&exercise, trial)).expect("it is graded");
+    let of = |trial| grade(&exercise, &Submission::from_exercise(&exercise, trial)).expect("it is graded");
     let solved = of(exercise.solutions.first());
     assert!(solved.passed && solved.criteria[3].found.contains("600 schedules"), "{solved:?}");
     let broken = of(exercise.wrong.iter().find(|trial| trial.misses == [solved.criteria[3].id.as_str()]));

@@ -25,16 +25,16 @@ impl<'a> Truth<'a> {
     }
 
     pub fn confirms(&self, claim: &Claim) -> bool {
-        self.of_sites(claim)
-            .or_else(|| self.of_caveats(claim))
-            .or_else(|| self.of_disks(claim))
-            .or_else(|| self.of_cluster(claim))
-            .or_else(|| self.of_operation(claim))
-            .or_else(|| self.of_history(claim))
+        self.judge_sites(claim)
+            .or_else(|| self.judge_caveats(claim))
+            .or_else(|| self.judge_disks(claim))
+            .or_else(|| self.judge_cluster(claim))
+            .or_else(|| self.judge_operation(claim))
+            .or_else(|| self.judge_history(claim))
             .unwrap_or_else(|| panic!("{claim:?} has no check"))
     }
 
-    fn of_sites(&self, claim: &Claim) -> Option<bool> {
+    fn judge_sites(&self, claim: &Claim) -> Option<bool> {
         let world = &self.world;
         let in_reach = |site: &ServerId| {
             world.is_up(*site) && world.clients().any(|client| self.is_linked(NodeId::Client(client), *site))
@@ -55,7 +55,7 @@ impl<'a> Truth<'a> {
         })
     }
 
-    fn of_caveats(&self, claim: &Claim) -> Option<bool> {
+    fn judge_caveats(&self, claim: &Claim) -> Option<bool> {
         Some(match claim {
             Claim::Unacknowledged { servers, version } => {
                 let is_it = |copy: &Copy| copy.version == *version && !self.is_acknowledged(copy);
@@ -69,7 +69,7 @@ impl<'a> Truth<'a> {
         })
     }
 
-    fn of_disks(&self, claim: &Claim) -> Option<bool> {
+    fn judge_disks(&self, claim: &Claim) -> Option<bool> {
         let all = |servers: &[ServerId], is_so: &dyn Fn(ServerId) -> bool| {
             !servers.is_empty() && servers.iter().all(|server| is_so(*server))
         };
@@ -181,7 +181,7 @@ impl<'a> Truth<'a> {
         experiments::cannot_read_intact(self) || reason.claims().filter(is_delay).any(|claim| self.confirms(claim))
     }
 
-    fn of_cluster(&self, claim: &Claim) -> Option<bool> {
+    fn judge_cluster(&self, claim: &Claim) -> Option<bool> {
         let world = &self.world;
         let status = world.group_status(self.group());
         let voters = || status.iter().flat_map(|status| status.members.clone());
@@ -276,7 +276,7 @@ impl<'a> Truth<'a> {
         })
     }
 
-    fn of_operation(&self, claim: &Claim) -> Option<bool> {
+    fn judge_operation(&self, claim: &Claim) -> Option<bool> {
         let started =
             self.operation.and_then(|operation| self.session.events().about(Subject::Operation(operation)).next());
         let during = || self.events().filter(|event| started.as_ref().is_some_and(|started| event.id > started.id));
@@ -345,7 +345,7 @@ impl<'a> Truth<'a> {
         })
     }
 
-    fn of_history(&self, claim: &Claim) -> Option<bool> {
+    fn judge_history(&self, claim: &Claim) -> Option<bool> {
         let is_it = |copy: &Copy| Some(copy.write.operation) == self.operation && !copy.is_corrupt();
         let version = self.events().find_map(|event| match event.kind {
             EventKind::UpdateLogged { operation, version, .. } if Some(operation) == self.operation => Some(version),

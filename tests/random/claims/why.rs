@@ -97,7 +97,7 @@ struct Wanted {
 }
 
 impl Wanted {
-    fn of(session: &Session, row: &LedgerRow, search: &CauseSearch) -> Self {
+    fn new(session: &Session, row: &LedgerRow, search: &CauseSearch) -> Self {
         let trouble = search.explanation().trouble;
         let copy = search.claims().iter().find_map(|claim| match claim {
             Claim::Diverged(servers) if trouble == Trouble::Diverged => Some((servers[0], CopyHealth::Diverged)),
@@ -221,7 +221,7 @@ pub fn check_minimal(
     search: &CauseSearch,
     faults: &BTreeSet<EventId>,
 ) -> Result<(), String> {
-    let wanted = Wanted::of(session, row, search);
+    let wanted = Wanted::new(session, row, search);
     let with = |keeps: &dyn Fn(EventId) -> bool| wanted.is_in(rerun(session, session.scenario(), keeps), row);
     if with(&|fault| faults.contains(&fault)) == Some(false) {
         return Err("the causes alone don't produce the trouble".to_owned());

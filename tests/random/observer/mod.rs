@@ -238,7 +238,7 @@ impl Run {
     }
 
     fn seen(&self) -> Seen {
-        Seen::of(&self.session, self.data_type, &self.requests)
+        Seen::new(&self.session, self.data_type, &self.requests)
     }
 
     fn probe(&self) -> Probe {

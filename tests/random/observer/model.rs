@@ -31,7 +31,7 @@ pub struct Seen {
 }
 
 impl Seen {
-    pub fn of(session: &Session, data_type: DataType, requests: &BTreeMap<OperationId, FileRequest>) -> Self {
+    pub fn new(session: &Session, data_type: DataType, requests: &BTreeMap<OperationId, FileRequest>) -> Self {
         let world = session.copy_of_world();
         let text =
             |copy: &Copy| copy.content.as_ref().map(|content| String::from_utf8_lossy(content.bytes()).into_owned());

@@ -79,7 +79,7 @@ fn check(dist: &Path, downloads: &[Download]) -> Result<Tally> {
         ensure!(names.iter().any(|name| files::has_extension(name, "wasm")), "the site has no Wasm for: {name}");
         let is_within = print_table(name, dist, &names)? <= budget;
         println!("{:<50} {:>23}{}", "budget", kilobytes(budget), if is_within { "" } else { ", exceeded" });
-        tally.add(Tally::of_one(is_within));
+        tally.add(Tally::single(is_within));
     }
     Ok(tally)
 }

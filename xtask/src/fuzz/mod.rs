@@ -39,7 +39,7 @@ struct Target {
 
 impl Target {
     /// Reads the line that bolero prints for a target.
-    fn of_line(line: &str) -> Option<Self> {
+    fn from_line(line: &str) -> Option<Self> {
         let target: serde_json::Value = serde_json::from_str(&line[line.find('{')?..]).ok()?;
         let field = |name: &str| target[name].as_str().map(str::to_owned);
         Some(Self { program: field("exe")?, test: field("test_name")?, folder: field("work_dir")? })
@@ -129,7 +129,7 @@ pub fn fuzz(project: &Project, filter: &str, seconds: u32) -> Result<bool> {
     let text = under("compile the targets", || output(&mut cargo)).0.context("the targets can't be compiled")?;
     let words = write_words(project)?;
     let mut passes = true;
-    for target in text.lines().filter_map(Target::of_line).filter(|target| target.test.contains(filter)) {
+    for target in text.lines().filter_map(Target::from_line).filter(|target| target.test.contains(filter)) {
         let (outcome, _) = under(&target.test, || target.run(project, &words, seconds));
         if let Err(error) = outcome {
             eprintln!("error: {error:#}");

@@ -23,7 +23,7 @@ pub fn shots(project: &Project, out: &Path) -> Result<bool> {
     let out = env::current_dir().context("the current folder can't be read")?.join(out);
     fs::create_dir_all(&out).with_context(|| format!("{} can't be created", out.display()))?;
     let mut script = site_tests::lab_script(project, browser, "shots.mjs")?;
-    let (tally, _) = under("pictures", || Tally::of_command(script.env("SHOTS_DIR", &out)));
+    let (tally, _) = under("pictures", || Tally::run_command(script.env("SHOTS_DIR", &out)));
     let tally = tally?;
     println!("\nthe pictures are in {}", out.display());
     Ok(tally.failed == 0)

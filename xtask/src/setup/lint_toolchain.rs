@@ -24,17 +24,17 @@ pub struct LintToolchain {
 impl LintToolchain {
     /// The user's own Rust if it has the version, and otherwise rustup's toolchain of that name.
     pub fn find() -> Result<Self> {
-        Self::of(|| command("rustc"), true).or_else(|_| {
+        Self::from_rustc(|| command("rustc"), true).or_else(|_| {
             let rustc = || {
                 let mut rustup = command("rustup");
                 rustup.args(["run", VERSION, "rustc"]).env("RUSTUP_AUTO_INSTALL", "0");
                 rustup
             };
-            Self::of(rustc, false)
+            Self::from_rustc(rustc, false)
         })
     }
 
-    fn of(rustc: impl Fn() -> Command, is_default: bool) -> Result<Self> {
+    fn from_rustc(rustc: impl Fn() -> Command, is_default: bool) -> Result<Self> {
         let version = output(rustc().arg("--version")).unwrap_or_default();
         ensure!(version.split(' ').nth(1) == Some(VERSION), "Rust {VERSION} is not installed");
         let sysroot = output(rustc().args(["--print", "sysroot"])).context("rustc names no sysroot")?;

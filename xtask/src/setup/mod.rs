@@ -84,7 +84,7 @@ pub fn lint_toolchain() -> Result<LintToolchain> {
 
 /// Gets only the runner of Wasm tests, and prints nothing if it is there.
 pub fn test_runner(project: &Project) -> Result<()> {
-    let runner = wasm_bindgen::TestRunner(wasm_bindgen::WasmBindgen::of(project)?);
+    let runner = wasm_bindgen::TestRunner(wasm_bindgen::WasmBindgen::from_project(project)?);
     if runner.detect().is_ok() { Ok(()) } else { step::run(&[Box::new(runner)]) }
 }
 
@@ -141,7 +141,7 @@ impl Need {
 
 /// The steps for these needs. The first one gets the toolchain.
 fn steps(project: &Project, needs: &[Need]) -> Result<Vec<Box<dyn Step>>> {
-    let bindgen = || wasm_bindgen::WasmBindgen::of(project);
+    let bindgen = || wasm_bindgen::WasmBindgen::from_project(project);
     let mut steps: Vec<Box<dyn Step>> = vec![Box::new(wasm_target::WasmTarget), Box::new(bindgen()?)];
     if needs.contains(&Need::TestRunner) {
         steps.push(Box::new(wasm_bindgen::TestRunner(bindgen()?)));

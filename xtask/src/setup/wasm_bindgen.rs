@@ -56,7 +56,7 @@ pub struct WasmBindgen {
 }
 
 impl WasmBindgen {
-    pub fn of(project: &Project) -> Result<Self> {
+    pub fn from_project(project: &Project) -> Result<Self> {
         Ok(Self { version: project.locked_version(BINDGEN)?, root: project.root().to_owned() })
     }
 

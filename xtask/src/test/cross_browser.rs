@@ -21,13 +21,13 @@ pub fn test(project: &Project, dist: &Path) -> Result<Tally> {
     ensure!(dist.join("index.html").is_file(), "{} has no built site; run `cargo xtask build`", dist.display());
     let firefox = setup::firefox()?;
     let site = Site::serve(dist, BASE_PATH, 0)?;
-    Tally::of_command(with_webkit(project, &site, &Selection::ALL)?.env("FIREFOX_BINARY", firefox))
+    Tally::run_command(with_webkit(project, &site, &Selection::ALL)?.env("FIREFOX_BINARY", firefox))
 }
 
 /// The tests that every change must pass. They need neither Firefox nor npm packages.
 pub fn guide_in_webkit(project: &Project) -> Result<Tally> {
     let site = Site::serve(&project.dist(), BASE_PATH, 0)?;
-    Tally::of_command(&mut with_webkit(project, &site, &Selection::Only(&IN_WEBKIT))?)
+    Tally::run_command(&mut with_webkit(project, &site, &Selection::Only(&IN_WEBKIT))?)
 }
 
 fn with_webkit(project: &Project, site: &Site, selection: &Selection) -> Result<Command> {

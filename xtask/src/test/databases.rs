@@ -41,7 +41,7 @@ pub fn test(project: &Project, filter: Option<&str>) -> Result<Tally> {
     let programs = install()?;
     let mut cargo = command("nice");
     cargo.current_dir(project.root()).args(["cargo", "run", "--package", "database-cases", "--features", "runner"]);
-    Tally::of_command(cargo.arg("--").arg(programs).args(filter))
+    Tally::run_command(cargo.arg("--").arg(programs).args(filter))
 }
 
 /// Returns the folder with the programs.

@@ -36,13 +36,13 @@ pub fn test(project: &Project, package: &Path, selection: &Selection, cli: Optio
         .env("NPM_PACKAGES", crate::system::node::folder())
         .env("REPLICARIUM_PROGRAM", &program)
         .env("REPLICARIUM_SITE", project.dist());
-    let mut tally = Tally::of_part(&mut node, selection)?;
+    let mut tally = Tally::run_part(&mut node, selection)?;
     if let Some(cli) = cli {
         let name = if cfg!(windows) { "replicarium.cmd" } else { "replicarium" };
         let mut cargo = native::tests(project);
         cargo.env("REPLICARIUM_NPM_COMMAND", folder.join("node_modules/.bin").join(name));
         cargo.args(["--test", "cli"]).args(native::with_slow_tests());
-        tally.add(Tally::of_command(cargo.args(cli.rust_arguments()))?);
+        tally.add(Tally::run_command(cargo.args(cli.rust_arguments()))?);
     }
     let is_selected = |name: &str| !matches!(selection, Selection::Matching(filter) if !name.contains(filter));
     for configuration in files::below(&tests)?.iter().filter(|name| name.starts_with("tsconfig") && is_selected(name)) {
@@ -98,5 +98,5 @@ fn check_types(folder: &Path, configuration: &str) -> Result<Tally> {
     let mut node = command("node");
     let status = tee(node.current_dir(folder).arg(compiler).args(["--project", configuration]), |_| ())?;
     println!("{} {configuration}", if status.success() { "ok" } else { "not ok" });
-    Ok(Tally::of_one(status.success()))
+    Ok(Tally::single(status.success()))
 }

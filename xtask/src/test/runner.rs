@@ -41,7 +41,7 @@ impl Runner<'_> {
     pub fn run(&self, suite: Suite) -> Result<Tally> {
         let Self { project, filter, .. } = *self;
         match suite {
-            Suite::Native => Tally::of_command(&mut native_tests(project, filter, self.level)),
+            Suite::Native => Tally::run_command(&mut native_tests(project, filter, self.level)),
             Suite::Node | Suite::Random => self.count(&mut self.wasm_tests(suite)?),
             Suite::Chrome | Suite::Components => self.in_chrome(&mut self.wasm_tests(suite)?),
             // The compiler of TiKV's messages and WebKitGTK are not available for every system.
@@ -84,16 +84,16 @@ impl Runner<'_> {
     }
 
     fn count(&self, runner: &mut Command) -> Result<Tally> {
-        Tally::of_command(runner.envs(self.is_deep().then_some((DEEP, "1"))))
+        Tally::run_command(runner.envs(self.is_deep().then_some((DEEP, "1"))))
     }
 
     /// One command compiles the programs of all suites, so that they are compiled side by side.
     pub fn compile_wasm_tests(&self) -> Result<()> {
-        compile(wasm_tests::of_suites(self.project, self.ready()?, self.suites).arg("--no-run"))
+        compile(wasm_tests::test_command(self.project, self.ready()?, self.suites).arg("--no-run"))
     }
 
     pub fn wasm_tests(&self, suite: Suite) -> Result<Command> {
-        let mut cargo = wasm_tests::of_suites(self.project, self.ready()?, &[suite]);
+        let mut cargo = wasm_tests::test_command(self.project, self.ready()?, &[suite]);
         if self.is_deep() || self.filter.is_some() {
             cargo.args(self.filter).args(["--", "--include-ignored"]);
         } else if suite == Suite::Chrome {
@@ -188,7 +188,7 @@ impl Runner<'_> {
         let mut tally = package_tests::test(self.project, &package, &selection, cli.as_ref())?;
         if !is_short {
             let mut course = site_tests::course(self.project, &self.browser()?.fastest(), &package, &selection)?;
-            tally.add(Tally::of_part(&mut course, &selection)?);
+            tally.add(Tally::run_part(&mut course, &selection)?);
         }
         Ok(transcript::require_tests(tally))
     }

@@ -37,5 +37,5 @@ pub fn test(project: &Project) -> Result<Tally> {
     cluster.args(TIMEOUT).args(UNSHARE).args(scripts).arg(program);
     let mut tally = Tally::default();
     let status = tee(&mut cluster, |line| tally.passed += u64::from(line.starts_with("ok ")))?;
-    Ok(tally.of_suite(status.success()))
+    Ok(tally.with_suite_result(status.success()))
 }

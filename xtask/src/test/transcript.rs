@@ -18,15 +18,15 @@ pub fn set_verbose(is_verbose: bool) {
 
 impl Tally {
     /// Runs Rust's or Node's test runner, and counts its tests.
-    pub fn of_command(runner: &mut Command) -> Result<Self> {
+    pub fn run_command(runner: &mut Command) -> Result<Self> {
         follow(Beside::start(runner)?)
     }
 
     /// The same for one of several runners that share a selection.
-    pub fn of_part(runner: &mut Command, selection: &Selection) -> Result<Self> {
+    pub fn run_part(runner: &mut Command, selection: &Selection) -> Result<Self> {
         match selection {
             Selection::Matching(_) => follow_part(Beside::start(runner)?),
-            Selection::Only(_) | Selection::Except(_) => Self::of_command(runner),
+            Selection::Only(_) | Selection::Except(_) => Self::run_command(runner),
         }
     }
 }
@@ -41,7 +41,7 @@ pub fn require_tests(tally: Tally) -> Tally {
     if tally.passed + tally.failed == 0 {
         println!("error: this suite ran no test");
     }
-    tally.of_suite(true)
+    tally.with_suite_result(true)
 }
 
 /// Like [`follow`], for a part of a suite, in which a filter may match nothing.
@@ -64,7 +64,7 @@ fn follow_part(mut runner: Beside) -> Result<Tally> {
     if !is_verbose && (tally.failed > 0 || !status.success()) {
         println!("$ {}\n{}", runner.command_line(), transcript.kept.join("\n"));
     }
-    Ok(if status.success() { tally } else { tally.of_suite(false) })
+    Ok(if status.success() { tally } else { tally.with_suite_result(false) })
 }
 
 #[derive(Default)]
@@ -85,9 +85,9 @@ impl Transcript {
         let text = line.trim();
         let failure = failed_test(text);
         self.reported.failures.extend(failure.map(str::to_owned));
-        if let Some(counts) = Tally::of_node_line(line) {
+        if let Some(counts) = Tally::from_node_line(line) {
             self.reported.add(counts);
-        } else if let Some(counts) = Tally::of_line(line) {
+        } else if let Some(counts) = Tally::from_line(line) {
             if counts.failed == 0 {
                 self.kept.truncate(self.program_start);
             }

@@ -23,7 +23,7 @@ pub fn wasm(project: &Project, ready: &Ready) -> Command {
 }
 
 /// `cargo test` for the programs of these suites, with the libraries of the quick site.
-pub fn of_suites(project: &Project, ready: &Ready, suites: &[Suite]) -> Command {
+pub fn test_command(project: &Project, ready: &Ready, suites: &[Suite]) -> Command {
     let mut cargo = wasm(project, ready);
     cargo.args(QUICK_BUILD).args(["--package", "replicarium-engine", "--package", "headless-rust"]);
     for program in suites.iter().flat_map(|suite| suite.wasm_programs()) {
@@ -49,8 +49,8 @@ pub fn student(project: &Project, ready: &Ready, in_chrome: bool) -> Result<bool
         cargo.env("WASM_BINDGEN_USE_BROWSER", "1");
     }
     let mut tally = Tally::default();
-    let status = tee(&mut cargo, |line| tally.add(Tally::of_line(line).unwrap_or_default()))?;
-    Ok(tally.of_suite(status.success()).failed == 0)
+    let status = tee(&mut cargo, |line| tally.add(Tally::from_line(line).unwrap_or_default()))?;
+    Ok(tally.with_suite_result(status.success()).failed == 0)
 }
 
 /// Makes wasm-bindgen's test runner use this browser and driver.

@@ -122,7 +122,7 @@ impl Cluster {
     }
 
     pub fn session(&self) -> Session {
-        Session::of_cluster(Arc::clone(&self.inner))
+        Session::from_cluster(Arc::clone(&self.inner))
     }
 
     pub fn write(&self, file: &JsValue, contents: &JsValue) -> Result<(), Failure> {

@@ -233,7 +233,7 @@ fn group<'a>(arguments: &Arguments, intake: &'a Intake, roster: Option<&Roster>)
     let uploads = &intake.uploads;
     let toml_files = uploads.iter().filter(|upload| has_extension(upload.place.name(), "toml")).count();
     if arguments.autograder || (arguments.is_for_one_student() && toml_files == 1) {
-        return vec![Work::of_all(uploads)];
+        return vec![Work::from_uploads(uploads)];
     }
     students::group(uploads, roster)
 }

@@ -19,7 +19,7 @@ struct Dialect {
 }
 
 impl Dialect {
-    fn of(version: Version) -> Self {
+    fn from_version(version: Version) -> Self {
         match version {
             Version::First => Self {
                 package: "http://www.imsproject.org/xsd/imscp_rootv1p1p2",
@@ -45,7 +45,7 @@ pub(super) fn manifest<'a>(
     is_assessment: bool,
     files: impl Iterator<Item = &'a str>,
 ) -> Result<String> {
-    let dialect = Dialect::of(version);
+    let dialect = Dialect::from_version(version);
     let title = visible(title);
     let mut writer = Writer::new_with_indent(Vec::new(), ' ', 2);
     writer.write_event(Event::Decl(BytesDecl::new("1.0", Some("UTF-8"), None)))?;

@@ -8,7 +8,7 @@ use replicarium_report::GradeReport;
 use replicarium_scenario::{Override, modern_key};
 
 /// The beliefs behind the wrong answers, and behind the closest wrong try that misses the same criteria.
-pub fn of(exercise: &Exercise, submission: &Submission, grade: &GradeReport) -> Vec<String> {
+pub fn beliefs(exercise: &Exercise, submission: &Submission, grade: &GradeReport) -> Vec<String> {
     let missed: BTreeSet<&String> = grade.criteria.iter().filter(|one| !one.passed).map(|one| &one.id).collect();
     let answers = exercise.asked().filter(|question| missed.contains(&question.id)).filter_map(|question| {
         let given = submission.answers.get(&question.id)?;

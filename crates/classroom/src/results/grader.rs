@@ -182,7 +182,7 @@ impl Grader {
                     "{file} is code, but {id} is not a workshop task; submit the .toml file that Replicarium saved"
                 );
                 ensure!(self.accepts(upload), "{file} is named after another task; to grade it, name it {id}.js");
-                Ok((Submission::of_code(self.revision(id, None), &code.source), Provenance::default()))
+                Ok((Submission::with_code(self.revision(id, None), &code.source), Provenance::default()))
             }
             Content::Invalid(error) | Content::Other(error) => bail!("{error}"),
         }
@@ -265,7 +265,7 @@ impl Grader {
                 }
             }
             review.replay = Some(replay);
-            review.beliefs = beliefs::of(&variant, submission, &grade);
+            review.beliefs = beliefs::beliefs(&variant, submission, &grade);
         }
         Ok((grade, review))
     }

@@ -29,7 +29,7 @@ struct Folder<'a> {
 }
 
 impl<'a> Folder<'a> {
-    fn of(upload: &'a Upload, depth: usize) -> Self {
+    fn new(upload: &'a Upload, depth: usize) -> Self {
         Self { argument: upload.place.source, parts: &upload.place.parts[..=depth] }
     }
 }
@@ -58,7 +58,7 @@ impl<'a, 'r> Attributor<'a, 'r> {
                     }
                     let named = resolve(&inner);
                     if named.is_disjoint(&folder.lines) {
-                        others.entry(Folder::of(upload, depth)).or_default().extend(named.first());
+                        others.entry(Folder::new(upload, depth)).or_default().extend(named.first());
                     }
                 }
             }
@@ -129,7 +129,7 @@ impl<'a, 'r> Attributor<'a, 'r> {
     fn is_weak(&self, clue: &Clue<'_>, label: &str, upload: &'a Upload) -> bool {
         let mut name = upload.place.name();
         if let Source::Folder { depth } = clue.source {
-            let is_section = self.others.get(&Folder::of(upload, depth)).is_some_and(|others| others.len() > 1);
+            let is_section = self.others.get(&Folder::new(upload, depth)).is_some_and(|others| others.len() > 1);
             if is_section || (depth == 0 && clue.is_partial) {
                 return true;
             }

@@ -51,12 +51,12 @@ pub fn have_one_author(uploads: &[&Upload]) -> bool {
     let names: BTreeSet<&str> = uploads.iter().filter_map(|upload| upload.typed_name()).collect();
     let mut kinds: BTreeMap<_, usize> = BTreeMap::new();
     for upload in uploads {
-        *kinds.entry(Kind::of(upload)).or_default() += 1;
+        *kinds.entry(Kind::from_upload(upload)).or_default() += 1;
     }
     let mut anonymous = uploads.iter().filter(|upload| upload.typed_name().is_none());
     names.len() <= 1
         && !have_several_ids(uploads)
-        && anonymous.all(|upload| kinds[&Kind::of(upload)] == 1 && has_default_name(upload))
+        && anonymous.all(|upload| kinds[&Kind::from_upload(upload)] == 1 && has_default_name(upload))
 }
 
 pub fn have_several_ids(uploads: &[&Upload]) -> bool {
@@ -71,7 +71,7 @@ enum Kind<'a> {
 }
 
 impl<'a> Kind<'a> {
-    fn of(upload: &'a Upload) -> Option<Self> {
+    fn from_upload(upload: &'a Upload) -> Option<Self> {
         match &upload.content {
             Content::Submission(submission, _) => Some(Self::Submission(&submission.exercise)),
             Content::Course(_) => Some(Self::Course),

@@ -86,7 +86,7 @@ pub struct Work<'a> {
 
 impl<'a> Work<'a> {
     /// All files as the work of one student.
-    pub fn of_all(uploads: &'a [Upload]) -> Self {
+    pub fn from_uploads(uploads: &'a [Upload]) -> Self {
         Self { uploads: uploads.iter().collect(), ..Self::default() }
     }
 

@@ -290,7 +290,7 @@ fn clean(cell: &str) -> String {
 
 impl<'a> Header<'a> {
     fn new(cells: &'a [String], first_row: &[String]) -> Self {
-        let wording = Wording::of(cells, first_row);
+        let wording = Wording::new(cells, first_row);
         let keys: Vec<String> = cells.iter().map(|cell| names::key(wording.in_english(cell))).collect();
         let column = |key: &String| {
             HEADINGS.iter().find(|(_, headings)| headings.split(' ').any(|known| known == key)).map(|known| known.0)

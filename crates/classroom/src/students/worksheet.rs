@@ -49,7 +49,7 @@ impl Default for Wording {
 
 impl Wording {
     /// English, unless these are the first rows of a worksheet in another known language.
-    pub(super) fn of(header: &[String], first_row: &[String]) -> Self {
+    pub(super) fn new(header: &[String], first_row: &[String]) -> Self {
         let headings: BTreeMap<_, _> = header.iter().filter_map(|cell| Some((english(cell)?, cell.clone()))).collect();
         let column = header.iter().position(|cell| english(cell) == Some(IDENTIFIER));
         match column.and_then(|column| first_row.get(column)) {

@@ -12,7 +12,6 @@ pub const SHARDS_LIMIT: u64 = 100_000;
 /// One of the pieces into which a job is split.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
-#[non_exhaustive]
 pub struct Shard {
     /// From 1 to `count`.
     pub number: u64,

@@ -214,7 +214,7 @@ pub fn run(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     let figures = files::reserve(host, arguments.csv.as_deref(), "--csv", "the CSV file")?;
     let history = files::reserve(host, arguments.history.as_deref(), "--history", "the history")?;
     host.watch_signals()?;
-    let length = arguments.length.of(&input);
+    let length = arguments.length.span(&input);
     let seed = arguments.seed.unwrap_or(input.seed());
     let Ran { session, end, skipped } = input.run(host, seed, &arguments.orders, length)?;
     // Print the report even if an output file can't be written.

@@ -71,7 +71,7 @@ pub fn sweep(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     host.watch_signals()?;
     let last_seed = arguments.first_seed.checked_add(arguments.seeds - 1);
     let last_seed = last_seed.context("the last seed would exceed the largest possible seed")?;
-    let length = arguments.length.of(&input);
+    let length = arguments.length.span(&input);
     if let Some(own) = input.link_seed() {
         let first = arguments.first_seed;
         host.note(&format!(

@@ -24,7 +24,7 @@ impl Cluster {
 
     fn wait_for_newest_server(&mut self) -> Result<String, Error> {
         let server = self.session.world().servers().last().expect("a server was just added");
-        self.run_until(&format!("Adding {server}"), |world| lag::of_server(world, server))?;
+        self.run_until(&format!("Adding {server}"), |world| lag::server_lag(world, server))?;
         Ok(self.session.names().label(server))
     }
 
@@ -32,7 +32,7 @@ impl Cluster {
     pub fn remove_server(&mut self, server: &str) -> Result<(), Error> {
         let server = self.find_server(server)?;
         self.execute(vec![Command::RemoveServer { server }])?;
-        self.run_until(&format!("Removing {server}"), |world| lag::of_removal(world, server))
+        self.run_until(&format!("Removing {server}"), |world| lag::removal_lag(world, server))
     }
 
     /// Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost.
@@ -46,8 +46,8 @@ impl Cluster {
         }
         self.execute(vec![Command::Promote { server }])?;
         self.run_until(&format!("Promoting {server}"), |world| {
-            let of_files = if has_leader { lag::of_promotion(world, server) } else { None };
-            of_files.or_else(|| services.iter().find_map(|service| lag::of_takeover(world, service, server)))
+            let of_files = if has_leader { lag::promotion_lag(world, server) } else { None };
+            of_files.or_else(|| services.iter().find_map(|service| lag::takeover_lag(world, service, server)))
         })
     }
 
@@ -66,13 +66,13 @@ impl Cluster {
         }
         let copies = CopyCount::Exactly(copies);
         self.execute(vec![Command::SetCopies { file: file.to_owned(), copies, server: None }])?;
-        self.run_until(&format!("The change to {copies}"), |world| lag::of_file(world, id))
+        self.run_until(&format!("The change to {copies}"), |world| lag::file_lag(world, id))
     }
 
     /// Waits for failover, replication and repair: until clients can read every file that is not lost, and every running
     /// server has the acknowledged copies that belong on it. It also waits for a service that recovers by itself.
     pub fn settle(&mut self) -> Result<(), Error> {
-        self.run_until("Replication", lag::of_cluster)
+        self.run_until("Replication", lag::cluster_lag)
     }
 
     pub(super) fn find_server(&self, name: &str) -> Result<ServerId, Error> {

@@ -198,7 +198,7 @@ impl Cluster {
     }
 
     fn wait_for_service(&mut self, service: &str) -> Result<(), Error> {
-        self.run_until(&format!("Starting {service}"), |world| lag::of_service(world, service))
+        self.run_until(&format!("Starting {service}"), |world| lag::service_lag(world, service))
     }
 
     fn find_service(&self, name: &str) -> Result<ServiceDescription, Error> {

@@ -27,7 +27,7 @@ pub(crate) struct Model {
 
 impl Model {
     /// None if the key has no edits. `exists` tells whether it is known to be there from the start.
-    pub fn of(operations: &[&Operation], exists: bool) -> Option<Self> {
+    pub fn new(operations: &[&Operation], exists: bool) -> Option<Self> {
         let edits =
             || operations.iter().filter_map(|one| if let Call::Edit(edit) = &one.call { Some(edit) } else { None });
         edits().next()?;

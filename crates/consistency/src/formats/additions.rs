@@ -15,7 +15,7 @@ pub(super) enum Additions {
 
 impl Additions {
     /// None if no operation adds or removes.
-    pub fn of(events: &[Event]) -> Result<Option<Self>, ReadError> {
+    pub fn from_events(events: &[Event]) -> Result<Option<Self>, ReadError> {
         let Some(first) = events.iter().find(|event| matches!(event.function, Function::Add | Function::Remove)) else {
             return Ok(None);
         };

@@ -83,7 +83,7 @@ impl Events {
         let (completions, unfinished) = self.completions()?;
         let reads = self.list.iter().zip(&completions).filter_map(|(event, &end)| Some((event, &self.list[end?])));
         let reads = reads.filter(|(event, end)| event.function.is_read() && end.kind == Kind::Ok);
-        let additions = Additions::of(&self.list)?;
+        let additions = Additions::from_events(&self.list)?;
         if additions.is_none() {
             models::refuse_other_reads(self.invocations(), reads)?;
         }

@@ -19,7 +19,6 @@ const DESIGNS_LIMIT: usize = 500;
 
 /// The result of grading every allowed design.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Designs {
     /// How many different designs the exercise allows.
     pub allowed: usize,
@@ -29,7 +28,6 @@ pub struct Designs {
 
 /// A design that meets every criterion.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PassingDesign {
     /// The value of each allowed setting.
     pub overrides: Vec<Override>,
@@ -39,7 +37,6 @@ pub struct PassingDesign {
 
 /// Why the allowed designs can't be enumerated.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum DesignsError {
     /// A design may include commands, at any time.
     #[error("a design may include commands")]

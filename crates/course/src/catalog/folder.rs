@@ -48,7 +48,7 @@ impl Course {
             exercises.push(Exercise::parse(&format!("{id}.toml"), text)?);
         }
         let Some((_, map)) = files.iter().find(|(name, _)| name == COURSE_FILE) else {
-            return Ok(Self::of(folder, &exercises));
+            return Ok(Self::new(folder, &exercises));
         };
         let outline = Outline::read(COURSE_FILE, map)?;
         if let Some(id) = outline.ids().find(|id| !exercises.iter().any(|exercise| exercise.id == *id)) {
@@ -59,7 +59,7 @@ impl Course {
 
     /// A course of these exercises, in their order.
     #[must_use]
-    pub fn of(title: &str, exercises: &[Exercise]) -> Self {
+    pub fn new(title: &str, exercises: &[Exercise]) -> Self {
         let mut parts: Vec<Part> = Vec::new();
         for name in exercises.iter().filter_map(|exercise| exercise.part.as_ref()) {
             if !parts.iter().any(|part| part.name == *name) {

@@ -71,7 +71,7 @@ impl Course {
     /// The course with these exercises.
     #[must_use]
     pub fn with(&self, exercises: &[Exercise]) -> Self {
-        Self { entries: exercises.iter().map(Entry::of).collect(), ..self.clone() }
+        Self { entries: exercises.iter().map(Entry::from_exercise).collect(), ..self.clone() }
     }
 
     /// The text of its index file.
@@ -104,7 +104,7 @@ impl Course {
 }
 
 impl Entry {
-    pub(crate) fn of(exercise: &Exercise) -> Self {
+    pub(crate) fn from_exercise(exercise: &Exercise) -> Self {
         Self {
             id: exercise.id.clone(),
             kind: exercise.kind,

@@ -108,7 +108,7 @@ impl Outline {
     ///
     /// # Errors
     /// If there are too many exercises.
-    pub fn of(title: &str, ids: &[String]) -> Result<Self, ExerciseError> {
+    pub fn new(title: &str, ids: &[String]) -> Result<Self, ExerciseError> {
         let items = listed("exercises", ids, None);
         let outline = Self { file: title.to_owned(), title: title.to_owned(), items, ..Self::default() };
         outline.check().map_err(|problem| outline.error(problem.message))?;
@@ -139,14 +139,12 @@ impl Outline {
     }
 
     /// An exercise's weighted points, if this is the file that [`Self::published`] wrote.
-    #[doc(hidden)]
     #[must_use]
     pub fn points(&self, id: &str) -> Option<u32> {
         self.items.iter().find(|item| item.id == id)?.points
     }
 
     /// An exercise's revision, if this is the file that [`Self::published`] wrote, and that is not the first.
-    #[doc(hidden)]
     #[must_use]
     pub fn revision(&self, id: &str) -> Option<u32> {
         self.items.iter().find(|item| item.id == id)?.revision
@@ -204,8 +202,9 @@ impl Outline {
     fn completed(&self, item: &Item, exercises: &[Exercise]) -> Result<Entry, ExerciseError> {
         let id = &item.id;
         let exercise = exercises.iter().find(|exercise| exercise.id == *id);
-        let own =
-            Entry::of(exercise.ok_or_else(|| self.error(format!("the details of {id} need its file, {id}.toml")))?);
+        let own = Entry::from_exercise(
+            exercise.ok_or_else(|| self.error(format!("the details of {id} need its file, {id}.toml")))?,
+        );
         let part = item.part.clone().or(own.part.filter(|part| self.has_part(part)));
         Ok(Entry {
             id: own.id,

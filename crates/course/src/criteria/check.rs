@@ -162,8 +162,8 @@ impl CriterionCheck {
                     (Vec::new(), Some(Stage::Auditing(audit, session)))
                 } else if let Some((finding, done)) = harm_found(&audit.finish(), &audited.harms, audited.own_links) {
                     let session = match audit.writes_in_flight(&finding) {
-                        Some(writes) => evidence::of_lost_write(*session, &finding.faults, &writes),
-                        None => evidence::of_harm(*session, &finding.faults, &done),
+                        Some(writes) => evidence::run_with_lost_write(*session, &finding.faults, &writes),
+                        None => evidence::run_with_harm(*session, &finding.faults, &done),
                     };
                     let found = cause::followed_by(cause::of_harm(&session, &done), &finding.sentence);
                     let run = Some(Box::new(Counterexample { session, from: audited.at }));
@@ -312,7 +312,7 @@ fn missed(
 ) -> CriterionResult {
     if is_about_nines(&expectation.condition) {
         let from = session.now().since(session.start());
-        return match evidence::of_loss(session.clone()) {
+        return match evidence::run_with_loss(session.clone()) {
             Some((session, loss)) => {
                 CriterionResult::Missed(format!("{loss} {found}"), Some(Box::new(Counterexample { session, from })))
             }

@@ -15,7 +15,7 @@ const REQUEST_LIMIT: Span = Span::from_millis(30_000);
 const POLL: Span = Span::from_millis(2);
 
 /// The run with these faults, followed by a request that meets the harm.
-pub(crate) fn of_harm(mut session: Session, faults: &[Fault], done: &HarmDone) -> Session {
+pub(crate) fn run_with_harm(mut session: Session, faults: &[Fault], done: &HarmDone) -> Session {
     let commands: Vec<Command> = faults.iter().flat_map(|fault| fault.commands_in(&session)).collect();
     for command in commands {
         // The audit has already applied the same command.
@@ -40,7 +40,7 @@ pub(crate) fn of_harm(mut session: Session, faults: &[Fault], done: &HarmDone) -
 }
 
 /// The run in which these faults lose a write that is in flight.
-pub(crate) fn of_lost_write(mut session: Session, faults: &[Fault], writes: &WritesInFlight) -> Session {
+pub(crate) fn run_with_lost_write(mut session: Session, faults: &[Fault], writes: &WritesInFlight) -> Session {
     let fault_time = writes.fault_time(&session);
     let faults: Vec<Command> = faults.iter().flat_map(|fault| fault.commands_in(&session)).collect();
     let first = writes.writes().iter().map(|write| (session.now(), write.clone()));
@@ -71,7 +71,7 @@ pub(crate) fn await_answers(session: &mut Session, limit: Span) -> Vec<OutcomeVi
 }
 
 /// Destroys as many disks with the first file as it survives. Returns that run, and a sentence about it.
-pub(crate) fn of_survived_disks(mut session: Session) -> Option<(Session, String)> {
+pub(crate) fn run_with_survived_disks(mut session: Session) -> Option<(Session, String)> {
     let row = session.ledger().rows.into_iter().next()?;
     let mut destroyed = Vec::new();
     for (server, _) in row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh) {
@@ -89,7 +89,7 @@ pub(crate) fn of_survived_disks(mut session: Session) -> Option<(Session, String
 }
 
 /// Destroys disks with the first file until it is lost. Returns that run, and a sentence on what it took.
-pub(crate) fn of_loss(mut session: Session) -> Option<(Session, String)> {
+pub(crate) fn run_with_loss(mut session: Session) -> Option<(Session, String)> {
     let row = session.ledger().rows.into_iter().next()?;
     let holders = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).map(|(server, _)| *server);
     let all = holders.clone().count();

@@ -111,7 +111,7 @@ impl Rubric {
     }
 
     /// The rules of a criterion.
-    pub fn of(&self, id: &str) -> &CriterionRules {
+    pub fn rules(&self, id: &str) -> &CriterionRules {
         static NONE: CriterionRules = CriterionRules {
             id: String::new(),
             counts_with: Vec::new(),
@@ -126,7 +126,7 @@ impl Rubric {
 
     /// When a criterion that holds from the start earns its points, as in "together with “…”".
     pub fn condition_for_points(&self, criteria: &[Criterion], id: &str) -> String {
-        let named = criteria.iter().filter(|one| self.of(id).counts_with.contains(&one.id));
+        let named = criteria.iter().filter(|one| self.rules(id).counts_with.contains(&one.id));
         let titles: Vec<String> = named.map(|one| format!("“{}”", one.title)).collect();
         match titles.len() {
             0 if criteria.iter().any(|one| one.already && one.id != id) => {
@@ -140,7 +140,6 @@ impl Rubric {
 
 impl Exercise {
     /// When the first criterion that holds from the start earns its points.
-    #[doc(hidden)]
     #[must_use]
     pub fn condition_for_points(&self) -> Option<String> {
         let first = self.criteria.iter().find(|criterion| criterion.already)?;
@@ -150,13 +149,12 @@ impl Exercise {
     /// Whether [`Rubric::make_partial`] can affect this criterion.
     pub(crate) fn has_partial_check(&self, id: &str) -> bool {
         let rubric = self.rubric();
-        let rules = rubric.of(id);
+        let rules = rubric.rules(id);
         let has_audit = self.criteria.iter().any(|criterion| criterion.id == id && criterion.audit.is_some());
         has_audit || rules.search.is_some() || rules.tolerance.is_some()
     }
 
     /// Starts the audit of single faults that a criterion of this exercise would run.
-    #[doc(hidden)]
     #[must_use]
     pub fn begin_audit(&self, session: &Session) -> Audit {
         Depth::Whole.audit(session, false)

@@ -120,7 +120,7 @@ impl ToleranceCheck {
             return Some(CriterionResult::Missed(format!("{} can't fail here.", failure.name), None));
         };
         if let Some(done) = tolerance.forbidden(&harms, before.ledger().rows.len()) {
-            let session = evidence::of_harm(before.clone(), &tolerance.faults(failure, before), &done);
+            let session = evidence::run_with_harm(before.clone(), &tolerance.faults(failure, before), &done);
             let state = tolerance.state();
             let when = match tolerance.after_write {
                 None => "",
@@ -238,7 +238,7 @@ impl Tolerance {
             _ => scenario.files.iter().map(|(name, ..)| name.clone()).collect(),
         };
         let faults = self.faults(&failure, &before);
-        let run = evidence::of_harm(
+        let run = evidence::run_with_harm(
             before,
             &faults,
             &HarmDone { harm, files, client: None, reason: String::new(), mechanism: Mechanism::Faults },

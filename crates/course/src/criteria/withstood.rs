@@ -12,7 +12,6 @@ use crate::exercise::criterion::Criterion;
 use crate::submission::Submission;
 
 /// A failure that a design has survived in grading.
-#[non_exhaustive]
 pub struct WithstoodFailure {
     /// The short name of the criterion that tests it.
     pub criterion: String,
@@ -27,11 +26,10 @@ pub struct WithstoodFailure {
 impl Exercise {
     /// One of the runs in which a submission that passes has met a failure: that of the criterion with the most points,
     /// preferably one that stops a server. `None` if no criterion has such a run.
-    #[doc(hidden)]
     #[must_use]
     pub fn withstood_failure(&self, submission: &Submission) -> Option<WithstoodFailure> {
         let rubric = self.rubric();
-        let tolerance = |criterion: &Criterion| rubric.of(&criterion.id).tolerance.as_ref();
+        let tolerance = |criterion: &Criterion| rubric.rules(&criterion.id).tolerance.as_ref();
         let has_run = |one: &&Criterion| !one.already && (tolerance(one).is_some() || !one.expectations.is_empty());
         let stops_server = |one: &Criterion| {
             let is_stop = |command: &Command| matches!(command, Command::Kill { .. } | Command::Crash { .. });
@@ -47,7 +45,7 @@ impl Exercise {
             let last = criterion.expectations.iter().max_by_key(|expectation| expectation.at)?;
             let session = attempt.at(last.at);
             if is_about_nines(&last.condition) {
-                (last.at, evidence::of_survived_disks(session)?)
+                (last.at, evidence::run_with_survived_disks(session)?)
             } else {
                 let result = session.judge(core::slice::from_ref(last)).pop()?;
                 let failure = cause::first_failure(&session).map(|failure| format!("In this run, {failure}."));

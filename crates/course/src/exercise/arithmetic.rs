@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 /// Evaluates a sum, or returns the first part that is neither a number nor the name of one.
 ///
 /// Its terms are joined by `+` and `-`, and each is a number, a name, or a product of those.
-pub(crate) fn of<'a>(sum: &'a str, values: &BTreeMap<String, String>) -> Result<i64, &'a str> {
+pub(crate) fn evaluate<'a>(sum: &'a str, values: &BTreeMap<String, String>) -> Result<i64, &'a str> {
     let number = |part: &'a str| {
         let part = part.trim();
         let written = values.get(part).map_or(part, String::as_str);
@@ -36,12 +36,12 @@ mod tests {
     fn a_sum_is_evaluated_or_its_invalid_part_is_returned() {
         let values =
             BTreeMap::from([("way", "14"), ("disk", "2"), ("who", "S2")].map(|(a, b)| (a.to_owned(), b.to_owned())));
-        assert_eq!(of("2*way + disk", &values), Ok(30));
-        assert_eq!(of("300 + 2*way - disk*disk - 1", &values), Ok(323));
-        assert_eq!(of("way + who", &values), Err("who"));
-        assert_eq!(of("way + gone", &values), Err("gone"));
+        assert_eq!(evaluate("2*way + disk", &values), Ok(30));
+        assert_eq!(evaluate("300 + 2*way - disk*disk - 1", &values), Ok(323));
+        assert_eq!(evaluate("way + who", &values), Err("who"));
+        assert_eq!(evaluate("way + gone", &values), Err("gone"));
         for wrong in ["", "way +", "way ** 2", "9223372036854775807 * 2"] {
-            assert!(of(wrong, &values).is_err(), "{wrong}");
+            assert!(evaluate(wrong, &values).is_err(), "{wrong}");
         }
     }
 }

@@ -36,15 +36,15 @@ fn draws(source: &str) -> BTreeMap<String, Vec<Value>> {
         return BTreeMap::new();
     };
     let values = |of: &DeValue<'_>| match of {
-        DeValue::Array(of) => of.iter().map(|value| Value::of(value.get_ref())).collect(),
+        DeValue::Array(of) => of.iter().map(|value| Value::from_value(value.get_ref())).collect(),
         // A single value is always drawn.
-        other => vec![Value::of(other)],
+        other => vec![Value::from_value(other)],
     };
     draw.iter().map(|(name, of)| (name.get_ref().to_string(), values(of.get_ref()))).collect()
 }
 
 impl Value {
-    fn of(value: &DeValue<'_>) -> Self {
+    fn from_value(value: &DeValue<'_>) -> Self {
         match value {
             DeValue::Table(table) => {
                 let entries = table.iter().map(|(key, value)| (key.get_ref().to_string(), shown(value.get_ref())));
@@ -113,7 +113,7 @@ fn evaluate(name: &str, values: &BTreeMap<String, String>, depth: usize) -> Resu
         return Ok(filled);
     }
     let (terms, is_moment) = name.strip_suffix(" ms").map_or((name, false), |terms| (terms, true));
-    match arithmetic::of(terms, values) {
+    match arithmetic::evaluate(terms, values) {
         Ok(total) if is_moment => {
             let milliseconds = u64::try_from(total).map_err(|_| format!("{} is before the run", quoted(name)))?;
             Ok(shown_span(Span::from_millis(milliseconds)))
@@ -141,7 +141,7 @@ pub(crate) struct Choices<'a> {
 }
 
 impl<'a> Choices<'a> {
-    pub(crate) fn of(file: &'a str, source: &str) -> Self {
+    pub(crate) fn new(file: &'a str, source: &str) -> Self {
         let draws = draws(source);
         let length = |value: &Value| match value {
             Value::One(text) => text.len(),
@@ -278,7 +278,7 @@ mod tests {
                 Some("what-the-heal-undid") => "tale",
                 _ => "case",
             };
-            let choices = Choices::of(&file, source);
+            let choices = Choices::new(&file, source);
             let story = choices.story.map(|place| choices.counts[place].0.as_str());
             assert_eq!(story, Some(expected), "{path}");
         }

@@ -7,7 +7,6 @@ use crate::submission::Submission;
 
 /// What one changed setting contributes to a design that passes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Contribution {
     /// The setting's key.
     pub key: String,

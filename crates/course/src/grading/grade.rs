@@ -181,7 +181,6 @@ impl Grading {
     }
 
     /// How many schedules the current criterion's search has tried, and whether one has failed.
-    #[doc(hidden)]
     #[must_use]
     pub fn search_progress(&self) -> Option<(Progress, bool)> {
         self.check.as_ref()?.search_progress()
@@ -201,7 +200,7 @@ impl Grading {
                 let attempt = (self.submission.overrides.as_slice(), self.submission.commands.as_slice());
                 CriterionCheck::new(
                     criterion,
-                    self.rubric.of(&criterion.id),
+                    self.rubric.rules(&criterion.id),
                     &self.exercise,
                     attempt,
                     &self.secret.seeds,
@@ -262,7 +261,7 @@ impl Grading {
         let is_complete = self.graded.len() >= criteria.len();
         let are_others_met = is_complete && criteria.iter().all(|one| one.already || is_met(&one.id));
         for (criterion, graded) in criteria.iter().zip(&mut self.graded) {
-            let partners = &self.rubric.of(&criterion.id).counts_with;
+            let partners = &self.rubric.rules(&criterion.id).counts_with;
             if !criterion.already || !graded.passed || are_others_met || partners.iter().any(is_met) {
                 continue;
             }

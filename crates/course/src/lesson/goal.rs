@@ -27,7 +27,6 @@ pub enum GoalState {
 
 /// A goal as the student sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct GoalResult {
     /// The `because` of its conditions.
     pub title: String,

@@ -13,7 +13,6 @@ pub use self::practice::{Played, Practice, PracticeAction};
 
 /// How an exercise is staged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LessonPlan {
     /// Where the run is paused while the student predicts.
     pub starts_at: Span,
@@ -29,7 +28,6 @@ pub struct LessonPlan {
 
 /// The optional parts of the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 #[allow(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Details {
     /// Leaves out which server is the primary.
@@ -50,7 +48,6 @@ pub struct Details {
 
 /// A moment at which a lesson's run waits for the student.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Pause {
     /// Its time, counted from when the learner enters.
     pub at: Span,

@@ -16,7 +16,6 @@ const MOVES_LIMIT: usize = 30;
 
 /// A task.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Practice {
     /// What the student is asked to do, in Markdown.
     pub text: String,
@@ -48,7 +47,6 @@ pub(super) struct Caption {
 
 /// A button of a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PracticeAction {
     /// Its short name.
     pub id: String,
@@ -68,7 +66,6 @@ pub struct PracticeAction {
 
 /// A task after some moves.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Played {
     /// The run, at the end of the last move.
     pub session: Session,

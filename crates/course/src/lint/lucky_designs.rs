@@ -87,7 +87,7 @@ pub(crate) fn under_more_seeds(exercise: &Exercise, is_solution: bool) -> Exerci
     let mut wider = exercise.clone();
     let rubric = exercise.rubric();
     let keeps_data =
-        |criterion: &Criterion| rubric.of(&criterion.id).tolerance.as_ref().is_some_and(Tolerance::keeps_data);
+        |criterion: &Criterion| rubric.rules(&criterion.id).tolerance.as_ref().is_some_and(Tolerance::keeps_data);
     wider.criteria.retain(|criterion| {
         is_about_durability(criterion) || keeps_data(criterion) || (is_solution && criterion.seeds.is_some())
     });

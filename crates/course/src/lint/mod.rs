@@ -205,7 +205,7 @@ impl Linting {
                 Task::NeighbourAgain(_) => &lucky_designs::under_more_seeds(&self.exercise, false),
                 _ => &self.exercise,
             };
-            Grading::new(exercise, &Submission::of(exercise, self.trial(task)), &Secret::default())?
+            Grading::new(exercise, &Submission::from_exercise(exercise, self.trial(task)), &Secret::default())?
         };
         let needs_all = matches!(task, Task::EmptyAttempt | Task::Solution(_) | Task::Wrong(_));
         if grading.step()?.is_none() || (!needs_all && grading.first_missed().is_some()) {
@@ -279,7 +279,7 @@ impl Task {
 /// Seeds that draw each value of the exercise at least once, its own seed first.
 fn variants(exercise: &Exercise) -> Vec<u64> {
     let least = if exercise.kind.is_of_questions() { MIN_VARIANTS } else { 1 };
-    let choices = Choices::of(&exercise.file, &exercise.source);
+    let choices = Choices::new(&exercise.file, &exercise.source);
     let mut uncovered = choices.all();
     let mut seeds = Vec::new();
     for seed in core::iter::once(exercise.seed).chain((1..SEEDS_TRIED).filter(|seed| *seed != exercise.seed)) {
@@ -298,7 +298,7 @@ fn variants(exercise: &Exercise) -> Vec<u64> {
 
 /// Seeds that draw combinations of values which `others` don't cover. Values that work alone may conflict.
 fn combinations(exercise: &Exercise, others: &[u64]) -> Vec<u64> {
-    let choices = Choices::of(&exercise.file, &exercise.source);
+    let choices = Choices::new(&exercise.file, &exercise.source);
     let drawn = |seed: u64| choices.drawn(exercise.variant(seed));
     if drawn(exercise.seed).len() < 2 {
         return Vec::new();

@@ -165,7 +165,7 @@ impl Progress {
         record.add(awaited.map(|one| GradedTry {
             revision: Some(exercise.revision),
             seed: Some(submission.seed),
-            score: Some(Score::of(grade)),
+            score: Some(Score::from_grade(grade)),
             streak: Some(streak),
             ..one.clone()
         }));
@@ -195,7 +195,7 @@ impl Progress {
         record.is_done |= grade.passed;
         record.add([GradedTry {
             seed: (!is_code).then_some(submission.seed),
-            score: Some(Score::of(grade)),
+            score: Some(Score::from_grade(grade)),
             submission: Some(text.clone()),
             ..new
         }]);
@@ -208,7 +208,7 @@ impl Progress {
             |text: &String| Submission::read("attempt.toml", text).is_ok_and(|stored| stored.is_same_try(submission));
         let standing = self.standing(learner, &submission.exercise);
         let ungraded = standing.own().iter().filter(|one| one.score.is_none() && one.submission.iter().any(is_same));
-        let graded = ungraded.map(|one| GradedTry { score: Some(Score::of(grade)), ..one.clone() });
+        let graded = ungraded.map(|one| GradedTry { score: Some(Score::from_grade(grade)), ..one.clone() });
         self.record_mut(&submission.exercise, &learner.owner()).add(graded);
     }
 

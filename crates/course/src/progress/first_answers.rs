@@ -12,7 +12,7 @@ impl Progress {
         let mut unchanged = Vec::new();
         for (id, imported) in &mut other.records {
             let Some(held) = self.records.get(id) else { continue };
-            let held = Held::of(held);
+            let held = Held::from_records(held);
             let mut is_left_out = false;
             imported.retain(|_, record| {
                 let is_kept = held.reduce(record);
@@ -36,7 +36,7 @@ struct Held<'a> {
 }
 
 impl<'a> Held<'a> {
-    fn of(records: &'a BTreeMap<String, Record>) -> Self {
+    fn from_records(records: &'a BTreeMap<String, Record>) -> Self {
         let drafts = records.values().filter_map(|record| record.draft.as_ref());
         Self {
             tries: records.values().flat_map(|record| &record.graded).collect(),

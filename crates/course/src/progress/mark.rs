@@ -23,7 +23,6 @@ impl Assigned {
 /// What a learning platform records.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Mark {
     /// The share of the weighted points, from 0 to 1.
     pub score: f64,

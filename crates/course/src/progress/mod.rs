@@ -62,7 +62,6 @@ pub struct Progress {
 
 /// Progress as it was read.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct StoredProgress {
     /// All that could be read.
     pub progress: Progress,

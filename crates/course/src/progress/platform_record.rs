@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-use super::version_1::of_submission;
+use super::version_1::graded_try;
 use super::{GradedTry, NOBODY, Progress, Score, StoredProgress};
 
 #[derive(Deserialize)]
@@ -27,11 +27,11 @@ pub(super) fn read(text: &str) -> Option<StoredProgress> {
     let form: RecordForm = serde_json::from_str(text).ok()?;
     let mut progress = Progress::default();
     for (id, share) in form.best {
-        let one = GradedTry { score: Some(Score::of_share(share)), ..GradedTry::default() };
+        let one = GradedTry { score: Some(Score::from_share(share)), ..GradedTry::default() };
         progress.record_mut(&id, NOBODY).add([one]);
     }
     for (id, SubmissionForm { share, text }) in form.submissions {
-        progress.record_mut(&id, NOBODY).add([of_submission(&text, Some(Score::of_share(share)))]);
+        progress.record_mut(&id, NOBODY).add([graded_try(&text, Some(Score::from_share(share)))]);
     }
     Some(StoredProgress { progress, is_whole: true, is_version_1: true })
 }

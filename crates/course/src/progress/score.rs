@@ -29,13 +29,13 @@ impl Score {
     }
 
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is clamped")]
-    pub(super) fn of_share(share: f64) -> Self {
+    pub(super) fn from_share(share: f64) -> Self {
         Self::new((share.clamp(0.0, 1.0) * f64::from(SHARE_SCALE)).round() as u32, SHARE_SCALE)
     }
 
     /// The points of a grade.
     #[must_use]
-    pub fn of(grade: &Grade) -> Self {
+    pub fn from_grade(grade: &Grade) -> Self {
         Self::new(grade.score, grade.maximum)
     }
 

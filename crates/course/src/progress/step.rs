@@ -64,7 +64,7 @@ impl Step {
         matches!(self, Self::Why | Self::Challenge)
     }
 
-    pub(super) fn of(word: &str) -> Option<Self> {
+    pub(super) fn from_word(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|step| step.word() == word)
     }
 }

@@ -71,7 +71,7 @@ pub(super) fn read(document: &Document<'_>) -> Result<StoredProgress, ExerciseEr
     }
     let mut is_whole = has_only_known_fields(document);
     for (id, exercise) in form.exercise {
-        is_whole &= Step::of(&exercise.step).is_some();
+        is_whole &= Step::from_word(&exercise.step).is_some();
         progress.record_mut(&id, &owner).merge(exercise.into_record());
     }
     Ok(StoredProgress { progress, is_whole, is_version_1: true })
@@ -90,7 +90,7 @@ impl ExerciseForm {
         let began = (self.tries > 0).then_some(0);
         let tries = self.counted().into_iter().chain(self.used_variants());
         let graded = tries.map(|one| GradedTry { began, ..one }).collect();
-        let draft = Step::of(&self.step).map(|step| Draft {
+        let draft = Step::from_word(&self.step).map(|step| Draft {
             time: TIME,
             step,
             answers: self.answers,
@@ -110,14 +110,14 @@ impl ExerciseForm {
 
     /// The try that `grade` took from this record.
     fn counted(&self) -> Option<GradedTry> {
-        let is_explained = self.graded || Step::of(&self.step).is_some_and(Step::is_explained);
+        let is_explained = self.graded || Step::from_word(&self.step).is_some_and(Step::is_explained);
         if let Some(best) = &self.best {
             let maximum = Some(self.asked).filter(|asked| *asked > 0).or(self.done.then_some(best.score));
-            Some(of_submission(&best.submission, Some(Score { points: best.score, maximum })))
+            Some(graded_try(&best.submission, Some(Score { points: best.score, maximum })))
         } else if let Some(streak) = self.streak.as_ref().filter(|streak| streak.tries() > 0) {
-            Some(self.of_streak(streak))
+            Some(self.streak_try(streak))
         } else if self.graded && !self.attempt.is_empty() {
-            Some(self.of_attempt())
+            Some(self.latest_try())
         } else {
             (self.done && is_explained && !self.answers.is_empty()).then(|| GradedTry {
                 revision: self.revision,
@@ -129,7 +129,7 @@ impl ExerciseForm {
         }
     }
 
-    fn of_streak(&self, streak: &Streak) -> GradedTry {
+    fn streak_try(&self, streak: &Streak) -> GradedTry {
         // With any other try before its last one, `done` may stem from an earlier revision.
         let is_solved = self.done && streak.length() > 0 && streak.used() == streak.tries();
         let is_shown = self.tries == streak.tries()
@@ -145,12 +145,12 @@ impl ExerciseForm {
     }
 
     /// The first releases kept only the latest attempt, and didn't say whether it was the one that had solved the task.
-    fn of_attempt(&self) -> GradedTry {
+    fn latest_try(&self) -> GradedTry {
         let provenance = crate::Provenance { tries: Some(self.tries).filter(|tries| *tries > 0), ..Default::default() };
         let read = Submission::read("attempt.toml", &self.attempt).ok();
         let text = read.and_then(|submission| submission.text_with_provenance(&provenance));
         let score = self.stored_score().or(self.done.then_some(Score::FULL)).filter(|_| self.tries <= 1);
-        of_submission(text.as_deref().unwrap_or(&self.attempt), score)
+        graded_try(text.as_deref().unwrap_or(&self.attempt), score)
     }
 
     /// Keeps the variants whose answers were shown from counting again, where no try that counted does so.
@@ -167,7 +167,7 @@ impl ExerciseForm {
 }
 
 /// A damaged text is kept too, so that `grade` can say what is wrong with it.
-pub(super) fn of_submission(text: &str, score: Option<Score>) -> GradedTry {
+pub(super) fn graded_try(text: &str, score: Option<Score>) -> GradedTry {
     let mut one = GradedTry { score, submission: Some(text.to_owned()), ..GradedTry::default() };
     if let Ok((submission, provenance)) = Submission::read_with_provenance("best.toml", text) {
         let first_seed = provenance.streak.map_or(submission.seed, |streak| streak.first_seed());

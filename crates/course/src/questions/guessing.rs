@@ -20,7 +20,6 @@ const CANDIDATES: u64 = 500;
 
 /// How well blind guessing does. Each chance is from 0 to 1.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Guessing {
     /// The chance to get one variant right, with the commonest answers or at random, whichever is better.
     pub per_try: f64,
@@ -52,7 +51,7 @@ impl Exercise {
         let Some(length) = streak else {
             return Ok(Some(Guessing { per_try, streak, chance: per_try, advised: None }));
         };
-        let sample = self.balanced_seeds().into_iter().map(|seed| Solved::of(self.drawn(seed)?));
+        let sample = self.balanced_seeds().into_iter().map(|seed| Solved::from_variant(self.drawn(seed)?));
         let sample = sample.collect::<Result<Vec<_>, _>>()?;
         for guess in &sample {
             // A variant may give an answer another text, or a text to another answer.
@@ -69,7 +68,7 @@ impl Exercise {
     /// Seeds that draw each value, and each pair of values, about equally often. A random sample would have to be many
     /// times larger for the same accuracy.
     fn balanced_seeds(&self) -> Vec<u64> {
-        let choices = Choices::of(&self.file, &self.source);
+        let choices = Choices::new(&self.file, &self.source);
         let mut candidates: BTreeMap<u64, _> =
             (0..CANDIDATES).map(|seed| (seed, (choices.drawn(self.variant(seed)), 0))).collect();
         let mut seeds = Vec::new();
@@ -87,7 +86,7 @@ impl Exercise {
 }
 
 impl Solved {
-    fn of(variant: Exercise) -> Result<Self, ExerciseError> {
+    fn from_variant(variant: Exercise) -> Result<Self, ExerciseError> {
         let mut answer_key = Deciding::default();
         let mut right = Vec::new();
         while let Some(question) = variant.asked().nth(right.len()) {

@@ -55,13 +55,13 @@ impl Exercise {
     #[must_use]
     pub fn streak(&self) -> Option<u32> {
         let has_streak = matches!(self.kind, Kind::Diagnose | Kind::Order)
-            && Choices::of(&self.file, &self.source).combinations() >= VARIANTS_MIN;
+            && Choices::new(&self.file, &self.source).combinations() >= VARIANTS_MIN;
         has_streak.then(|| self.rubric().streak.unwrap_or_else(|| needed_streak(uniform_chance(self))))
     }
 
     /// The seeds of the sequence that begins with `first`.
     pub(crate) fn sequence(&self, first: u64, is_varied: bool) -> impl Iterator<Item = u64> {
-        let choices = Choices::of(&self.file, &self.source);
+        let choices = Choices::new(&self.file, &self.source);
         let mut recent: Vec<Vec<usize>> = Vec::new();
         let later = (1_u64..).map(move |index| {
             let [a, b, c, d, ..] = *blake3::hash(&[first.to_le_bytes(), index.to_le_bytes()].concat()).as_bytes();
@@ -112,7 +112,6 @@ impl Streak {
     }
 
     /// The count in practice, where a miss takes back only one right variant.
-    #[doc(hidden)]
     #[must_use]
     pub fn practice_length(&self) -> u32 {
         let tries = self.carried.saturating_add(self.answered());

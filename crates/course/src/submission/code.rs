@@ -19,7 +19,7 @@ impl Exercise {
 impl Submission {
     /// The submission of this code to a workshop task.
     #[must_use]
-    pub fn of_code(exercise: &Exercise, code: &str) -> Self {
+    pub fn with_code(exercise: &Exercise, code: &str) -> Self {
         Self { overrides: code_overrides(code), ..Self::new(exercise) }
     }
 
@@ -32,14 +32,12 @@ impl Submission {
 }
 
 /// The settings that give a scenario this code.
-#[doc(hidden)]
 #[must_use]
 pub fn code_overrides(code: &str) -> Vec<Override> {
     vec![Override { key: SOURCE.to_owned(), value: toml_string(code) }]
 }
 
 /// The code of a scenario's protocol, unless that is built in.
-#[doc(hidden)]
 #[must_use]
 pub fn code_of(scenario: &Scenario) -> Option<String> {
     if !scenario.settings.needs_interpreter() {

@@ -53,7 +53,6 @@ pub struct Submission {
 
 /// What a submission says about how it was made.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Provenance {
     /// The student ID from which the page derived the variant.
     pub student: Option<String>,
@@ -117,7 +116,7 @@ impl Submission {
 
     /// A submission with the settings and commands of `trial`, or an empty one for `None`.
     #[must_use]
-    pub fn of(exercise: &Exercise, trial: Option<&Trial>) -> Self {
+    pub fn from_exercise(exercise: &Exercise, trial: Option<&Trial>) -> Self {
         let (overrides, commands) = trial.map_or_default(|trial| (trial.overrides.clone(), trial.commands.clone()));
         Self { overrides, commands, ..Self::new(exercise) }
     }
@@ -200,7 +199,6 @@ impl Submission {
     }
 
     /// Whether both have the same variant, settings, commands and answers, whichever release saved them.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_same_try(&self, other: &Self) -> bool {
         Self { name: other.name.clone(), engine: other.engine.clone(), depth: other.depth, ..self.clone() } == *other
@@ -358,7 +356,7 @@ mod tests {
         for count in [COMMANDS_LIMIT, COMMANDS_LIMIT + 1] {
             let commands = "[[solution.at]]\ntime = '1 ms'\nheal_all = true\n".repeat(count);
             let exercise = Exercise::parse("long.toml", &format!("{text}{commands}")).expect("the input is valid");
-            let solution = Submission::of(&exercise, exercise.solutions.first());
+            let solution = Submission::from_exercise(&exercise, exercise.solutions.first());
             let is_refused =
                 Submission::read("a.toml", &solution.text().expect("every command can be written")).is_err();
             let findings = crate::lint::Linting::new(exercise, &|_| true).finish().complaints;

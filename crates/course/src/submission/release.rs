@@ -17,14 +17,12 @@ const ENGINES: [&str; 6] =
 
 impl Submission {
     /// Whether it is from a release that recorded neither tries nor streaks.
-    #[doc(hidden)]
     #[must_use]
     pub fn predates_tries(&self) -> bool {
         self.engine == ENGINE_BEFORE_TRIES || !self.engine.contains('+')
     }
 
     /// Marks answers from stored progress as [given in such a release](Self::predates_tries).
-    #[doc(hidden)]
     #[must_use]
     pub fn dated_before_tries(self) -> Self {
         Self { engine: ENGINE_BEFORE_TRIES.to_owned(), ..self }

@@ -14,7 +14,6 @@ use crate::text::listed;
 /// A claim that carries a server, a version or a count prints it, so no sentence can name one without claiming
 /// something about it. The others are worded by their [`Statement`](super::Statement).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "each variant's comment covers its fields")]
 pub enum Claim {
     /// The last acknowledged version, and the number of acknowledged writes that are concurrent with each other.
@@ -150,7 +149,6 @@ pub enum Claim {
 
 /// Two running sites whose disks have different contents of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SiteDifference {
     /// The two sites.
     pub sites: [ServerId; 2],

@@ -41,7 +41,7 @@ impl Contexts {
         contexts.writes += 1;
         let version = Version(contexts.writes);
         let seen = contexts.clients.entry(client).or_default();
-        seen.vector = seen.vector.merged(&VersionVector::of(client, version));
+        seen.vector = seen.vector.merged(&VersionVector::new(client, version));
         (
             WriteContext { version, vector: seen.vector.clone() },
             core::mem::take(&mut seen.revisions).into_iter().collect(),

@@ -32,7 +32,6 @@ impl BackupAction {
 
 /// Why a backup job stored nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum BackupFailure {
     /// A command has broken the backup's jobs.
     Broken,
@@ -57,7 +56,6 @@ impl fmt::Display for BackupFailure {
 
 /// Why a restore stopped before every file was back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum RestoreFailure {
     /// The backup was destroyed or became unavailable while it was being read.
     BackupLost,

@@ -2,7 +2,7 @@
 
 use super::phrase::{capital, cargo, cargo_label, link_problems, list, partition, reason, refusal, skew, whose_log};
 use super::{EventKind, LossReason, OperationKind};
-use crate::replication::{Describe as _, Epoch, FileNames, counted, in_group, of_group};
+use crate::replication::{Describe as _, Epoch, FileNames, counted, group_suffix, in_group};
 use crate::sim::{DiskCondition, FileId, LinkQuality, NodeId, Time};
 use crate::text::{backup_noun, listed};
 
@@ -303,16 +303,16 @@ texts! { names:
         };
     EventKind::BecamePrimary { server, group, epoch } =>
         format!("{server} is primary, epoch {epoch}"),
-        format!("{server} is now the primary{} in epoch {epoch}.", of_group(*group));
+        format!("{server} is now the primary{} in epoch {epoch}.", group_suffix(*group));
     EventKind::BecameCandidate { server, group, epoch } =>
         format!("candidate, term {epoch}"),
-        format!("{server} starts an election for term {epoch}{} and votes for itself.", of_group(*group));
+        format!("{server} starts an election for term {epoch}{} and votes for itself.", group_suffix(*group));
     EventKind::EntryOnDisk { server, group, epoch, index } =>
         format!("entry {index} on disk"),
-        format!("{server} has entry {index}{} from term {epoch} on disk. It changes no file.", of_group(*group));
+        format!("{server} has entry {index}{} from term {epoch} on disk. It changes no file.", group_suffix(*group));
     EventKind::Committed { server, group, index, .. } =>
         format!("commits {index}"),
-        format!("{server} marks the log{} as committed up to entry {index}.", of_group(*group));
+        format!("{server} marks the log{} as committed up to entry {index}.", group_suffix(*group));
     EventKind::TimeoutForced { server } =>
         format!("{server} times out"),
         format!("The election timer of {server} was forced to expire.");
@@ -320,7 +320,7 @@ texts! { names:
         "forced configuration".to_owned(),
         format!(
             "An operator forced a new configuration{} with {server} as its only voter, and so gave up any write that {server} lacks.",
-            of_group(*group)
+            group_suffix(*group)
         );
     EventKind::BackupTaken { backup, files } =>
         "snapshot".to_owned(),
@@ -363,11 +363,11 @@ texts! { names:
         format!("The network drops one message from {from} to {to}.");
     EventKind::SteppedDown { server, group, epoch, newer } if epoch == newer =>
         format!("{server} steps down"),
-        format!("{server} stepped down as primary{} in epoch {epoch}.", of_group(*group));
+        format!("{server} stepped down as primary{} in epoch {epoch}.", group_suffix(*group));
     EventKind::SteppedDown { server, group, epoch, newer } =>
         format!("{server} steps down"),
         {
-            let of = of_group(*group);
+            let of = group_suffix(*group);
             format!("{server} stepped down as primary{of} in epoch {epoch} because epoch {newer} has begun.")
         };
     EventKind::Fenced { server, from, stale, current, .. } =>
@@ -398,17 +398,17 @@ texts! { names:
     EventKind::ElectionStarted { group, epoch, only: None } =>
         "starts an election".to_owned(),
         {
-            let of = of_group(*group);
+            let of = group_suffix(*group);
             format!("The coordinator starts an election for epoch {epoch}{of} and looks for the most up-to-date server.")
         };
     EventKind::ElectionStarted { group, epoch, only: Some(server) } =>
         format!("asks all to follow {server}"),
-        format!("The coordinator asks all members{} to follow {server} in epoch {epoch}.", of_group(*group));
+        format!("The coordinator asks all members{} to follow {server} in epoch {epoch}.", group_suffix(*group));
     EventKind::Promoted { server, group, epoch, index, by_hand: false } =>
         format!("promotes {server}, epoch {epoch}"),
         {
             let log = whose_log(*index);
-            let of = of_group(*group);
+            let of = group_suffix(*group);
             format!("The coordinator promotes {server}{log} to primary{of} in epoch {epoch}.")
         };
     EventKind::Promoted { server, epoch, index, by_hand: true, .. } =>
@@ -422,20 +422,20 @@ texts! { names:
         format!(
             "Epoch {epoch}{} has no primary yet. Too few of the servers that may hold every acknowledged update \
              have replied.",
-            of_group(*group)
+            group_suffix(*group)
         );
     EventKind::WaitsForOperator { group, primary, reason: why } =>
         "waits for an operator".to_owned(),
         format!(
             "{primary}, the primary{}, {}. Failover is manual, so an operator has to promote a server.",
-            of_group(*group),
+            group_suffix(*group),
             reason(*why)
         );
     EventKind::InSyncChanged { group, servers } =>
         format!("in sync: {}", if servers.is_empty() { "none".to_owned() } else { list(servers) }),
         match servers.as_slice() {
-            [] => format!("No server{} is in sync.", of_group(*group)),
-            [one] => format!("Only {one}{} is in sync.", of_group(*group)),
+            [] => format!("No server{} is in sync.", group_suffix(*group)),
+            [one] => format!("Only {one}{} is in sync.", group_suffix(*group)),
             servers => format!("In sync{}: {}.", in_group(*group), list(servers)),
         };
     EventKind::GivenUp { server } =>
@@ -443,7 +443,7 @@ texts! { names:
         format!("{server} has been silent for too long, so the coordinator re-replicates its data to other servers.");
     EventKind::RepairStarted { server, group } =>
         format!("starts a repair on {server}"),
-        format!("{server} will get a copy of the files{}.", of_group(*group));
+        format!("{server} will get a copy of the files{}.", group_suffix(*group));
     EventKind::CopiesPlaced { file, copies, servers } =>
         format!("wants {copies}"),
         format!("{} should have {copies}, so the cluster reserves a place for it on {}.", names(*file), listed(servers));
@@ -480,10 +480,10 @@ texts! { names:
         );
     EventKind::Trimmed { server, group } =>
         format!("{server} no longer needed"),
-        format!("{server} is no longer needed for the files{} because enough other copies exist.", of_group(*group));
+        format!("{server} is no longer needed for the files{} because enough other copies exist.", group_suffix(*group));
     EventKind::GroupDropped { server, group } =>
         "drops its copies".to_owned(),
-        format!("{server} dropped its copies{}.", of_group(*group));
+        format!("{server} dropped its copies{}.", group_suffix(*group));
     EventKind::Protocol { server, group, fact } =>
         fact.label(),
         fact.sentence(*server, *group, names);

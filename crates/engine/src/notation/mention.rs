@@ -10,7 +10,6 @@ const TEXT_KEYS: [&str; 9] = ["add", "call", "delete", "file", "merge", "name", 
 
 /// Something that can have a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Named {
     /// A server or a client.
     Node(NodeId),

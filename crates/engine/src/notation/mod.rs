@@ -25,5 +25,4 @@ pub use wait::{Delay, PERIOD_MIN, Period, PeriodOrNever, WAIT_LIMIT};
 pub use whole::{AtLeastOne, Count, Few, Natural, Percent, Whole};
 pub use word::word;
 
-#[doc(hidden)]
 pub use crate::{labels, read_labels, schema_of_words, words};

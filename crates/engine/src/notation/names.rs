@@ -145,13 +145,11 @@ impl Names {
     }
 
     /// Says that the system has no coordinator. Texts then call that node by what it stands for.
-    #[doc(hidden)]
     pub fn set_stand_in(&mut self, name: &'static str) {
         Arc::make_mut(self.0.get_or_insert_default()).stand_in = Some(name);
     }
 
     /// What the coordinator stands for, if the system has none.
-    #[doc(hidden)]
     #[must_use]
     pub fn stand_in(&self) -> Option<&'static str> {
         self.0.as_ref()?.stand_in

@@ -4,7 +4,6 @@ use serde::Deserialize as _;
 use serde::de::{Deserializer, Error as _, Unexpected};
 
 /// Implements the schema of a type that is written as a keyword.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! schema_of_words {
     ($name:ident: $($word:literal),+) => {
@@ -22,7 +21,6 @@ macro_rules! schema_of_words {
 }
 
 /// Defines a newtype that is deserialized from keywords. Each may be followed by aliases from older files.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! words {
     ($(#[$doc:meta])* $name:ident($inner:ty): $($word:literal $(| $old:literal)* => $value:expr),+ $(,)?) => {
@@ -65,7 +63,6 @@ macro_rules! words {
 }
 
 /// Defines an enum of labels, one for each value of an engine type.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! labels {
     ($(#[$doc:meta])* $name:ident($inner:ty): $($(#[$word_doc:meta])* $word:literal => $variant:ident = $value:pat),+ $(,)?) => {
@@ -97,7 +94,6 @@ macro_rules! labels {
 }
 
 /// Like `labels!`, for labels that can also be deserialized from scenarios.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! read_labels {
     ($(#[$doc:meta])* $name:ident($inner:ident): $($(#[$word_doc:meta])* $word:literal $(| $alias:literal)* => $variant:ident),+ $(,)?) => {

@@ -15,7 +15,7 @@ pub struct VersionVector(Arc<[(ClientId, Version)]>);
 impl VersionVector {
     /// The vector of a client's write that knows of no other client's.
     #[must_use]
-    pub fn of(client: ClientId, version: Version) -> Self {
+    pub fn new(client: ClientId, version: Version) -> Self {
         Self(Arc::from([(client, version)]))
     }
 
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn writes_that_share_only_a_past_have_not_seen_each_other() {
-        let write = |client, version| VersionVector::of(ClientId(client), Version(version));
+        let write = |client, version| VersionVector::new(ClientId(client), Version(version));
         let first = write(1, 1);
         let left = first.merged(&write(1, 2));
         let right = first.merged(&write(2, 3));

@@ -38,7 +38,6 @@ pub enum ControlMessage {
     /// Between the nodes of the coordinator.
     Consensus(ConsensusMessage),
     /// Node of the coordinator → its leader: the result of the node's own failure detector.
-    #[non_exhaustive]
     Observation {
         /// The servers whose heartbeats arrive.
         heard: Box<[ServerId]>,

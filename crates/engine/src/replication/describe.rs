@@ -141,7 +141,7 @@ impl Describe for NoFact {
 
 /// A suffix such as " of group 3". It is empty for the main group.
 #[must_use]
-pub fn of_group(group: GroupId) -> String {
+pub fn group_suffix(group: GroupId) -> String {
     if group == MAIN_GROUP { String::new() } else { format!(" of {group}") }
 }
 

@@ -19,7 +19,6 @@ pub struct Description {
 
 /// How a picture should arrange the servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Layout {
     /// One server beside all the others.
     Fan,
@@ -37,7 +36,6 @@ pub enum Layout {
 
 /// The roles in a group that has a leader, in the protocol's own words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Roles {
     /// The server that takes writes.
     pub leader: &'static str,
@@ -109,7 +107,6 @@ fn replace_word(text: &str, old: &str, new: &str) -> String {
 
 /// How many servers an operation waits for, where any member coordinates it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Quorums {
     /// For a read.
     pub read: usize,
@@ -312,7 +309,6 @@ impl Description {
 
 /// The request that a server is asked about in [`Observed::wait`](super::Observed::wait).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Inquiry {
     /// The operation; none for a read that nobody has sent.
     pub operation: Option<OperationId>,
@@ -324,7 +320,6 @@ pub struct Inquiry {
 
 /// A server's own account of why it can't finish an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Wait {
     /// Too few servers have replied.
     Replies {

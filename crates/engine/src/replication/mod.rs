@@ -52,7 +52,6 @@ mod update;
 pub(crate) mod value;
 
 pub use acks::{AckTerms, AckWhen, Acks};
-#[doc(hidden)]
 pub use acks::{AckWhenWord, AcksForm};
 pub use after_sync::AfterSync;
 pub use cargo::{Cargo, MessageKind, Payload};
@@ -65,7 +64,7 @@ pub use consensus::{
 pub use control::{ControlMessage, Directive, MemberReport};
 pub use coordinator::{Coordinator, CoordinatorNote, FailoverReason};
 pub use decisions::{ConsensusMessage, Decisions};
-pub use describe::{Describe, FileNames, Importance, MAIN_GROUP, NoFact, Topic, in_group, of_group};
+pub use describe::{Describe, FileNames, Importance, MAIN_GROUP, NoFact, Topic, group_suffix, in_group};
 pub use description::{Description, Inquiry, Layout, Quorums, Roles, Wait};
 pub use detector::{Detector, HeartbeatHistory};
 pub use edit::Edit;
@@ -76,7 +75,6 @@ pub use interpreter::{Interpreter, has_interpreter, set_interpreter};
 pub use membership::{Appointment, Incarnation, Membership, share_of_sum};
 pub use note::Note;
 pub use observed::{Observed, Rank, Station, VersionedCopy, Waiting};
-#[doc(hidden)]
 pub use options::QuorumSizeForm;
 pub use options::{CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize};
 pub use packet::Packet;
@@ -95,7 +93,6 @@ pub use protocols::solution;
 pub use protocols::student;
 pub use protocols::{chain, erasure, multi_primary, one_copy, primary_replica, quorum, raft, script, service};
 pub use redundancy::Redundancy;
-#[doc(hidden)]
 pub use registry::{IS_SPLIT, load_protocols};
 pub use registry::{
     Input, Instance, InstanceEffect, PeerMessage, Policy, PolicyChange, PolicyForm, PolicyRemedy, ProtocolFact,

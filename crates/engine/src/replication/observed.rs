@@ -138,7 +138,6 @@ pub trait Observed: Protocol {
     }
 
     /// The update of a file that it has just logged, if the protocol merges changes.
-    #[doc(hidden)]
     fn crdt_update(&self, _file: FileId) -> Option<std::sync::Arc<dyn super::value::CrdtUpdate>> {
         None
     }

@@ -26,7 +26,7 @@ pub enum QuorumSize {
 impl QuorumSize {
     /// The number of servers, for a file with this many copies. It is at most all of them.
     #[must_use]
-    pub fn of(self, copies: usize) -> usize {
+    pub fn server_count(self, copies: usize) -> usize {
         match self {
             Self::Count(count) => count.min(copies),
             Self::Majority => majority(copies),
@@ -79,20 +79,20 @@ impl OperationOptions {
 
     /// The options that apply to a read.
     #[must_use]
-    pub fn of_read(self) -> Self {
+    pub fn read_options(self) -> Self {
         Self { read_quorum: self.read_quorum, ..Self::default() }
     }
 
     /// The options that apply to a write.
     #[must_use]
-    pub fn of_write(self) -> Self {
+    pub fn write_options(self) -> Self {
         Self { read_quorum: None, ..self }
     }
 
     /// These options with their quorums as numbers, for a file with this many copies.
     #[must_use]
     pub fn for_copies(self, copies: usize) -> Self {
-        let count = |size: QuorumSize| QuorumSize::Count(size.of(copies));
+        let count = |size: QuorumSize| QuorumSize::Count(size.server_count(copies));
         Self { write_quorum: self.write_quorum.map(count), read_quorum: self.read_quorum.map(count), ..self }
     }
 
@@ -117,7 +117,8 @@ impl OperationOptions {
             _ => true,
         };
         // A file has at least W copies. No promise depends on the protocol's R.
-        let has_smaller_quorum = self.write_quorum.is_some_and(|size| size.of(usual.in_sync_min) < usual.in_sync_min);
+        let has_smaller_quorum =
+            self.write_quorum.is_some_and(|size| size.server_count(usual.in_sync_min) < usual.in_sync_min);
         has_other_acks || own.when < usual.when.min(AckWhen::OnDisk) || has_smaller_quorum
     }
 
@@ -153,14 +154,14 @@ impl ClientOptions {
 
     /// A client's options.
     #[must_use]
-    pub fn of(&self, client: ClientId) -> OperationOptions {
+    pub fn options(&self, client: ClientId) -> OperationOptions {
         self.iter().find(|(known, _)| *known == client).map_or_default(|(_, options)| options)
     }
 
     /// Sets a client's options. Returns `false`, and changes nothing, if too many other clients have some.
     #[must_use]
     pub fn set(&mut self, client: ClientId, options: OperationOptions) -> bool {
-        if self.of(client) == options {
+        if self.options(client) == options {
             return true;
         }
         let place = self.0.iter_mut().find(|entry| entry.is_none_or(|(known, _)| known == client));
@@ -228,7 +229,7 @@ impl Contract {
         let usual = self.promises.acks;
         match self.members {
             DecidedBy::Protocol => members / 2 + 1,
-            DecidedBy::Nobody => options.write_quorum.map_or(usual.in_sync_min, |size| size.of(members)),
+            DecidedBy::Nobody => options.write_quorum.map_or(usual.in_sync_min, |size| size.server_count(members)),
             DecidedBy::Manager if usual.may_go_async => 1,
             DecidedBy::Manager => match options.ack_terms(usual).by {
                 Acks::None => 1,

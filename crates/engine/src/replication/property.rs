@@ -2,7 +2,6 @@
 
 /// One thing that holds for a protocol. Its [`Description`](super::Description) has any number of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Property {
     /// Every member takes writes and reads, and none leads.
     AnyMemberServes,
@@ -19,7 +18,7 @@ pub enum Property {
     RebuildsFromLog,
     /// The engine can't know what its messages and records mean, so it is judged only by what clients see.
     Opaque,
-    /// A server applies an edit to the stored file, as [`Update::of`](super::Update::of) does. Without this, a client
+    /// A server applies an edit to the stored file, as [`Update::new`](super::Update::new) does. Without this, a client
     /// reads the file and writes the result.
     AppliesEdits,
 }

@@ -6,7 +6,6 @@ use crate::sim::ServerId;
 
 /// A group whose servers each accept writes, and exchange them in the background.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Sites {
     /// Which site sends updates to which.
     pub topology: SiteTopology,
@@ -24,7 +23,6 @@ impl Sites {
 
 /// Which site sends updates to which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum SiteTopology {
     /// Each site sends to every other one.
     AllToAll,
@@ -52,7 +50,6 @@ impl SiteTopology {
 
 /// A kind of value whose concurrent changes can be merged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum DataType {
     /// A whole number.
     Counter,

@@ -22,7 +22,7 @@ pub struct Timing {
 
 impl Timing {
     /// The timing of a cluster whose links and disks take no time.
-    pub(crate) const fn of_heartbeats(heartbeat_every: Span) -> Self {
+    pub(crate) const fn from_heartbeats(heartbeat_every: Span) -> Self {
         Self { heartbeat_every, round_trip: Span::ZERO, coordinator_round_trip: Span::ZERO, client_timeout: Span::ZERO }
     }
 

@@ -117,7 +117,7 @@ impl Update {
 
     /// The update that a write makes to a file whose current copy is `before`.
     #[must_use]
-    pub fn of(before: Option<&Copy>, position: Position, file: FileId, change: Change, write: WriteId) -> Self {
+    pub fn new(before: Option<&Copy>, position: Position, file: FileId, change: Change, write: WriteId) -> Self {
         let version = Version(before.map_or(0, |copy| copy.version.0) + 1);
         let change = if let Change::Edit(edit) = change { Change::Put(edit.applied_to(before)) } else { change };
         Self { position, file, version, change, write, replaces: before.map(Copy::revision).into() }

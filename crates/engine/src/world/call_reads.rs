@@ -25,7 +25,7 @@ impl CallReads {
 
     /// None if the call got no answer, or one that needed no read.
     #[must_use]
-    pub fn of(&self, call: OperationId) -> Option<OperationId> {
+    pub fn read(&self, call: OperationId) -> Option<OperationId> {
         self.0.get(&call).copied()
     }
 }

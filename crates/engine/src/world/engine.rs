@@ -201,7 +201,7 @@ impl World {
     /// Creates a group. A managed group is announced to every coordinator node, and an unmanaged one gets its members
     /// from its placement.
     pub(super) fn add_group(&mut self, spec: &GroupSpec) -> GroupId {
-        let ledger_model = LedgerModel::of(spec.protocol.description(&self.cluster.settings.policy), &spec.placement);
+        let ledger_model = LedgerModel::new(spec.protocol.description(&self.cluster.settings.policy), &spec.placement);
         let id = self.cluster.catalogue.add_group(spec.clone(), ledger_model);
         self.activity.record(id, self.now);
         if spec.protocol.is_managed() {

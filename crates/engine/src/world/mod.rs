@@ -38,7 +38,6 @@ pub use crate::replication::CopyCount;
 pub use backups::recovery::Recovery;
 pub use backups::settings::{BackupPlace, BackupSettings};
 pub use backups::view::{BackupStatus, BackupView};
-#[doc(hidden)]
 pub use call_reads::CallReads;
 pub use command::error::{CALLS_PER_SECOND_LIMIT, CONTENTS_LIMIT_BYTES, QUEUE_LIMIT, SERVICES_LIMIT};
 pub use command::error::{

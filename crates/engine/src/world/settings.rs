@@ -130,7 +130,6 @@ impl WorldSettings {
     }
 
     /// Whether a page is still downloading something that a world with these settings needs.
-    #[doc(hidden)]
     #[must_use]
     pub fn awaits_download(&self) -> bool {
         (self.needs_interpreter() && interpreter::is_being_downloaded())
@@ -169,7 +168,6 @@ impl WorldSettings {
     }
 
     /// The timeouts that may expire before a failed leader is replaced.
-    #[doc(hidden)]
     #[must_use]
     pub fn failover_time(&self) -> Span {
         self.detection_time() + self.policy.control.read_lease.unwrap_or(Span::ZERO) + self.patience()
@@ -180,7 +178,7 @@ impl WorldSettings {
     pub fn timing(&self) -> Timing {
         let NetworkSettings { within_zone, between_zones, outside_zones, .. } = &self.network;
         let slowest = within_zone.typical().max(between_zones.typical()).max(outside_zones.typical());
-        let mut timing = Timing::of_heartbeats(self.policy.control.heartbeat_every);
+        let mut timing = Timing::from_heartbeats(self.policy.control.heartbeat_every);
         timing.round_trip = slowest.times(2) + self.disk.sync_time.typical() + self.service_time;
         timing.coordinator_round_trip = outside_zones.typical().times(2);
         timing.client_timeout = self.clients.iter().map(|client| client.time_out).max().unwrap_or(Span::ZERO);

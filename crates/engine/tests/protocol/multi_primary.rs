@@ -32,7 +32,7 @@ fn change(site: &mut Site, client: u16, version: u64, change: Change) {
     let operation = OperationId(version);
     let client = ClientId(client);
     let request = Request::Change { file: FILE, change, write: WriteId { operation, attempt: 0 } };
-    let context = WriteContext { version: Version(version), vector: VersionVector::of(client, Version(version)) };
+    let context = WriteContext { version: Version(version), vector: VersionVector::new(client, Version(version)) };
     site.input(|state, now, out| state.on_causal_client(now, NodeId::Client(client), operation, request, context, out));
 }
 

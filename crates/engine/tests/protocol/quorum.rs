@@ -28,7 +28,7 @@ fn change(server: &mut Server, client: u16, version: u64, change: Change) {
     let operation = OperationId(version);
     let version = Version(version);
     let request = Request::Change { file: FILE, change, write: WriteId { operation, attempt: 0 } };
-    let context = WriteContext { version, vector: VersionVector::of(ClientId(client), version) };
+    let context = WriteContext { version, vector: VersionVector::new(ClientId(client), version) };
     server.input(|state, now, out| state.on_causal_client(now, CLIENT, operation, request, context, out));
 }
 

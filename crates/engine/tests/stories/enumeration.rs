@@ -47,7 +47,7 @@ impl Search {
 
     /// Checks a story whose state is new, and keeps it both as it is and settled. Returns whether it ends available.
     fn visit(&mut self, story: &Story, longer: &mut Vec<Prefix>) -> bool {
-        let state = State::of(story);
+        let state = State::from_story(story);
         if let Some(ends_available) = self.seen.get(&state) {
             return *ends_available;
         }

@@ -186,7 +186,7 @@ pub struct State {
 }
 
 impl State {
-    pub fn of(story: &Story) -> Self {
+    pub fn from_story(story: &Story) -> Self {
         let mut zones: BTreeMap<ZoneId, BTreeMap<ServerId, Transition>> = BTreeMap::new();
         for server in &story.settled_servers {
             zones.entry(server.zone).or_default().entry(server.id).or_default().before = Some(server.condition);

@@ -43,7 +43,7 @@ pub(crate) struct Cluster {
 
 impl Cluster {
     /// The cluster with which a scenario starts.
-    pub(crate) fn of(name: String, scenario: &Arc<Scenario>) -> Self {
+    pub(crate) fn new(name: String, scenario: &Arc<Scenario>) -> Self {
         Self { name, scenario: Arc::clone(scenario), changes: Vec::new(), copies: BTreeMap::new() }
     }
 }

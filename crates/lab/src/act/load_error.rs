@@ -22,7 +22,7 @@ impl LoadError {
     }
 
     /// The sentence for an exercise that failed to open. In a teacher's selection, a missing one is no mistake.
-    pub(crate) fn of_exercise(self, may_be_omitted: bool) -> Self {
+    pub(crate) fn exercise_error(self, may_be_omitted: bool) -> Self {
         if self.is_missing && may_be_omitted {
             return self.map_message(|_| "That exercise is not part of this course. Choose one below.".to_owned());
         }
@@ -58,9 +58,9 @@ mod tests {
 
     #[test]
     fn an_omitted_exercise_gets_a_plain_sentence() {
-        let omitted = LoadError::missing("redundancy.toml").of_exercise(true);
+        let omitted = LoadError::missing("redundancy.toml").exercise_error(true);
         assert_eq!(omitted.message, "That exercise is not part of this course. Choose one below.");
-        let offline = LoadError::download("the network is down".to_owned()).of_exercise(true);
+        let offline = LoadError::download("the network is down".to_owned()).exercise_error(true);
         assert_eq!(offline.message, "This exercise can't be opened: the network is down.");
     }
 }

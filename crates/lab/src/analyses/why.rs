@@ -50,7 +50,7 @@ struct Fix {
 }
 
 impl Report {
-    fn of(remedies: &Remedies) -> Self {
+    fn from_remedies(remedies: &Remedies) -> Self {
         let found = remedies.finish();
         let fix = |remedy: Remedy| Fix { run: remedies.run_with(&remedy), remedy };
         Self { sentence: found.sentence, best: found.remedy.map(fix), alternative: found.alternative.map(fix) }
@@ -95,7 +95,7 @@ impl Question {
         while self.shown.report.is_none() {
             match remedies.go_on(&mut has_time) {
                 Some(progress) => self.shown.progress = Some(progress),
-                None => self.shown.report = Some(Rc::new(Report::of(remedies))),
+                None => self.shown.report = Some(Rc::new(Report::from_remedies(remedies))),
             }
             if !has_time() {
                 break;

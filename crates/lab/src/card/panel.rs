@@ -29,13 +29,13 @@ impl StoryPanel {
         let scenario = Arc::clone(session.scenario());
         let story = design::story(&scenario);
         out.push(Effect::ChooseView);
-        Self { software: Software::of(&scenario), story, scenario, attempts: Attempts::new(session) }
+        Self { software: Software::from_scenario(&scenario), story, scenario, attempts: Attempts::new(session) }
     }
 
     /// Introduces another run.
     pub(crate) fn reset(&mut self, session: &Session, out: &mut Effects) {
         let scenario = session.scenario();
-        self.software = Software::of(scenario);
+        self.software = Software::from_scenario(scenario);
         self.story = design::story(scenario);
         // The user's choice of a view holds through reruns of the same scenario.
         if scenario.source != self.scenario.source {

@@ -26,7 +26,7 @@ pub(crate) struct Address {
 }
 
 impl Address {
-    pub(super) fn of(comparison: &Comparison, skipped: [usize; 2]) -> Self {
+    pub(super) fn new(comparison: &Comparison, skipped: [usize; 2]) -> Self {
         // A link ends at its run's present, and the comparison may show an earlier moment.
         let runs = Side::BOTH.map(|side| {
             let mut session = comparison.world(side).session().clone();

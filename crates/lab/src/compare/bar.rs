@@ -23,7 +23,7 @@ pub(crate) struct Summary {
 
 impl Summary {
     /// Both runs must be at their end.
-    pub(super) fn of(comparison: &Comparison, designs: &[Difference]) -> Self {
+    pub(super) fn new(comparison: &Comparison, designs: &[Difference]) -> Self {
         let scenarios = Side::BOTH.map(|side| comparison.world(side).session().scenario());
         let mut setup = comparison.setup().clone();
         // Different protocols always have different settings, so don't list those.

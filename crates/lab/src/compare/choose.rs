@@ -64,7 +64,7 @@ pub(crate) fn Choose(Props { side, pick, scenario, settings, here, branches, var
         move |event: Event| {
             if let Some(scenario) = Scenario::by_slug(&event.target_unchecked_into::<HtmlSelectElement>().value()) {
                 let name = scenario.title().to_owned();
-                choose.emit(Pick::Cluster(Cluster::of(name, scenario)));
+                choose.emit(Pick::Cluster(Cluster::new(name, scenario)));
             }
         }
     };

@@ -84,7 +84,7 @@ impl Lanes {
         (!leaders.is_empty()).then(|| format!("{what} {}", leaders.join(" or ")))
     }
 
-    pub(crate) fn of(comparison: &Comparison) -> Self {
+    pub(crate) fn from_comparison(comparison: &Comparison) -> Self {
         Self {
             of: Side::BOTH.map(|side| lane(comparison, side)),
             length: comparison.length(),
@@ -170,7 +170,7 @@ fn controls(props: &Props) -> Html {
 fn tracks(props: &Props) -> Html {
     let Props { lanes, now, hovered, act, .. } = props;
     let share = |at: Span| percent(at, lanes.length);
-    let ticks = Scale::of(Time::ZERO, Time::ZERO + lanes.length).ticks();
+    let ticks = Scale::new(Time::ZERO, Time::ZERO + lanes.length).ticks();
     // Skip ticks that would overlap the label of the first difference or of the end.
     let is_free = |at: f64| at < 94.0 && lanes.first.is_none_or(|first| (share(first) - at).abs() > 11.0);
     let oninput = {

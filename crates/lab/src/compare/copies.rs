@@ -23,7 +23,7 @@ pub(super) fn set(
     copies: CopyCount,
 ) -> Result<(), String> {
     actions.retain(|timed| !matches!(&timed.command, Command::SetCopies { file: other, .. } if other == file));
-    for new in actions.iter_mut().filter_map(|timed| NewFile::of(&mut timed.command)) {
+    for new in actions.iter_mut().filter_map(|timed| NewFile::from_command(&mut timed.command)) {
         if new.name == file && count(*new.placement) != copies {
             *new.placement = placement(copies).adjustable();
         }

@@ -33,7 +33,7 @@ impl Difference {
 
 /// The differences, the most basic first.
 pub(super) fn differences(runs: [&Session; 2]) -> Vec<Difference> {
-    let software = runs.map(|run| Software::of(run.scenario()));
+    let software = runs.map(|run| Software::from_scenario(run.scenario()));
     let zones = runs.map(|run| run.view().servers.iter().map(|server| server.zone).collect::<Vec<ZoneId>>());
     let names = [software[0].summary(&zones[0]), software[1].summary(&zones[1])];
     // Different protocols always have different settings.

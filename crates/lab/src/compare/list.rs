@@ -47,7 +47,7 @@ pub(crate) fn lines(comparison: &Comparison) -> Vec<Line> {
     }
     if let Some(first) = comparison.first_difference() {
         for side in Side::BOTH {
-            let Some(divergence) = first.of(side) else { continue };
+            let Some(divergence) = first.event(side) else { continue };
             let line = line_at(&mut lines, divergence.at);
             line.is_first |= divergence.at == first.at;
             let sentences = only(line, side);

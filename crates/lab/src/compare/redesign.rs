@@ -85,7 +85,7 @@ impl SavedChoice {
         let Some(Opened { session: run, .. }) = opened else { return Ok(None) };
         let commands = run.commands()[..run.given()].iter().map(|timed| timed.command.clone());
         let changes = commands.filter(changes_cluster).collect();
-        Ok(Some(Cluster { changes, copies: copies::wanted(&run), ..Cluster::of(self.name.clone(), run.scenario()) }))
+        Ok(Some(Cluster { changes, copies: copies::wanted(&run), ..Cluster::new(self.name.clone(), run.scenario()) }))
     }
 }
 

@@ -62,7 +62,7 @@ impl RunView {
 
     fn overview(&self, session: &Session) -> Overview {
         let mut overview = Overview::with(session, &self.scene.verdicts, &UndoState::default());
-        overview.table.results = self.scene.scene.clients.iter().filter_map(ClientResult::of).collect();
+        overview.table.results = self.scene.scene.clients.iter().filter_map(ClientResult::from_client).collect();
         overview
     }
 

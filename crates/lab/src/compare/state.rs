@@ -153,7 +153,7 @@ impl ComparisonState {
     /// None until it is ready.
     pub(crate) fn address(&self) -> Option<Address> {
         let skipped = self.opened.each_ref().map(|run| run.as_ref().map_or(0, |run| run.skipped));
-        self.arena.as_ref().filter(|_| self.is_ready()).map(|arena| Address::of(&arena.comparison, skipped))
+        self.arena.as_ref().filter(|_| self.is_ready()).map(|arena| Address::new(&arena.comparison, skipped))
     }
 
     /// The run from which the comparison was opened.
@@ -269,7 +269,7 @@ impl ComparisonState {
         let comparison = &mut arena.comparison;
         arena.finish_step = match arena.finish_step {
             FinishStep::Tracks => {
-                arena.lanes = Shared::new(Lanes::of(comparison));
+                arena.lanes = Shared::new(Lanes::from_comparison(comparison));
                 FinishStep::Table
             }
             FinishStep::Table => {
@@ -278,7 +278,7 @@ impl ComparisonState {
                 let runs = Side::BOTH.map(|side| comparison.world(side).session());
                 let differences = designs::differences(runs);
                 arena.names = designs::names(&differences);
-                arena.setup = Some(Summary::of(comparison, &differences));
+                arena.setup = Some(Summary::new(comparison, &differences));
                 for (opened, run) in self.opened.iter_mut().flatten().zip(runs) {
                     opened.session = run.clone();
                 }
@@ -323,7 +323,7 @@ impl ComparisonState {
             shown: Side::BOTH.map(|side| RunView::new(&comparison, side)),
             setup: None,
             names: None,
-            lanes: Shared::new(Lanes::of(&comparison)),
+            lanes: Shared::new(Lanes::from_comparison(&comparison)),
             rows_at_end: Shared::new(Vec::new()),
             rows_now: Shared::new(comparison.outcome_now()),
             summary: String::new(),
@@ -362,13 +362,15 @@ impl ComparisonState {
             Pick::Branch(id) => {
                 let branch = self.branches.iter().find(|branch| branch.id == *id);
                 let branch = branch.ok_or_else(|| "This branch no longer exists.".to_owned())?;
-                Ok(Opening::of_run(&branch.run, None))
+                Ok(Opening::from_run(&branch.run, None))
             }
             Pick::Variation(number) => {
                 let varied = here.scenario().varied(Some(*number)).map_err(|error| labels::sentence(&error.message))?;
                 Ok(Opening::like(&Arc::new(varied), here.seed(), commands_to_replay(here, here.commands(), &[])))
             }
-            Pick::Link(link) => Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
+            Pick::Link(link) => {
+                Opening::from_link(link).map_err(|error| format!("This link can't be opened: {error}."))
+            }
             Pick::Setting(line) => redesign::with_setting(self.opposite(side), line),
             Pick::Cluster(cluster) => redesign::in_cluster(self.opposite(side), cluster),
             Pick::Scenario(_, scenario) => Ok(Opening::new(scenario, scenario.seed)),

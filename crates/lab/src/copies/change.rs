@@ -13,7 +13,7 @@ use crate::labels;
 /// Makes a new file adjustable where the scenario's files are. Elsewhere it has to share their log and their window.
 pub(crate) fn adapt_new_file(command: &mut Command, session: &Session, view: &View) {
     if are_adjustable(session)
-        && let Some(new) = NewFile::of(command)
+        && let Some(new) = NewFile::from_command(command)
         && view.ledger.rows.iter().all(|row| row.name != new.name)
     {
         *new.placement = new.placement.adjustable();
@@ -26,7 +26,7 @@ pub(crate) struct CopyChange {
 }
 
 impl CopyChange {
-    pub(crate) fn of(command: &Command) -> Option<Self> {
+    pub(crate) fn from_command(command: &Command) -> Option<Self> {
         let Command::SetCopies { file, copies, .. } = command else { return None };
         Some(Self { file: file.clone(), copies: *copies })
     }

@@ -29,7 +29,7 @@ pub(crate) struct NewFile<'a> {
 }
 
 impl<'a> NewFile<'a> {
-    pub(crate) fn of(command: &'a mut Command) -> Option<Self> {
+    pub(crate) fn from_command(command: &'a mut Command) -> Option<Self> {
         match command {
             Command::Write { file, placement, .. }
             | Command::ByClient { request: FileRequest::Write { file, placement, .. }, .. }

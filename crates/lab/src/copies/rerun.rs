@@ -29,7 +29,7 @@ pub(crate) fn with_copies(session: &Session, file: &str, copies: CopyCount) -> O
     let mut is_users = false;
     for timed in &mut commands {
         timed.at = Time::ZERO + timed.at.since(session.start());
-        if let Some(new) = NewFile::of(&mut timed.command).filter(|new| new.name == file) {
+        if let Some(new) = NewFile::from_command(&mut timed.command).filter(|new| new.name == file) {
             *new.placement = placement;
             is_users = true;
         }

@@ -16,7 +16,7 @@ use crate::act::Act;
 pub(crate) struct WantedCopies(BTreeMap<FileId, CopyCount>);
 
 impl WantedCopies {
-    pub(crate) fn of(session: &Session, view: &View) -> Self {
+    pub(crate) fn new(session: &Session, view: &View) -> Self {
         if !are_adjustable(session) {
             return Self::default();
         }

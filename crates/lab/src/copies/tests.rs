@@ -28,7 +28,7 @@ fn the_wanted_number_changes_at_once_and_the_placement_follows() {
     let command = Command::SetCopies { file: "draft.txt".to_owned(), copies: CopyCount::Exactly(2), server: None };
     session.apply(command).expect("the file is adjustable");
     let view = session.view();
-    let wanted = WantedCopies::of(&session, &view);
+    let wanted = WantedCopies::new(&session, &view);
     assert_eq!(view.ledger.rows.iter().map(|row| wanted.count(row)).collect::<Vec<_>>(), [3, 2, 3]);
     assert_eq!(label_after_a_second(&mut session, "draft.txt"), "On S1 and S2");
 }

@@ -23,7 +23,7 @@ pub(crate) struct Counting {
 
 impl Counting {
     /// `answered` holds the answers that are locked in.
-    pub(super) fn of(standing: &Standing, exercise: &Exercise, answered: &Submission) -> Self {
+    pub(super) fn new(standing: &Standing, exercise: &Exercise, answered: &Submission) -> Self {
         if !exercise.kind.is_of_questions() {
             return Self::default();
         }

@@ -16,7 +16,7 @@ pub(super) struct Finding {
 
 impl Finding {
     /// The grader puts its reason first, after the name of the run if a challenge has several.
-    pub(super) fn of(found: &str) -> Self {
+    pub(super) fn from_found(found: &str) -> Self {
         let found = rounded(found);
         let is_run = |(run, _): &(&str, &str)| run.starts_with("In a rerun with") || *run == "In your own run";
         let (run, found) = found.split_once(": ").filter(is_run).unwrap_or(("", &found));
@@ -69,14 +69,15 @@ mod tests {
 
     #[test]
     fn the_reason_is_one_sentence_and_the_rerun_is_a_detail() {
-        let Finding { reason, details } = Finding::of("In a rerun with acks = 1: “Hi. Ann” was lost. S1 had it.");
+        let Finding { reason, details } =
+            Finding::from_found("In a rerun with acks = 1: “Hi. Ann” was lost. S1 had it.");
         assert_eq!((&*reason, &*details), ("“Hi. Ann” was lost.", "S1 had it. This was a rerun with acks = 1."));
-        assert_eq!(Finding::of("At 1 s: It failed.").reason, "At 1 s: It failed.");
+        assert_eq!(Finding::from_found("At 1 s: It failed.").reason, "At 1 s: It failed.");
     }
 
     #[test]
     fn the_details_leave_out_how_many_faults_the_search_added() {
-        let found = Finding::of("Only S1 had it. With 2 further faults, an acknowledged write to a is lost.");
+        let found = Finding::from_found("Only S1 had it. With 2 further faults, an acknowledged write to a is lost.");
         assert_eq!(found.details, "An acknowledged write to a is lost.");
     }
 
@@ -84,13 +85,13 @@ mod tests {
     fn a_result_names_a_write_by_its_text() {
         let exercise = Exercise::parse("lose-an-ok.toml", text_of("lose-an-ok").unwrap()).unwrap();
         let found = |trial| {
-            let submission = Submission::of(&exercise, trial);
+            let submission = Submission::from_exercise(&exercise, trial);
             let mut grading = Grading::new(&exercise, &submission, &Secret::default()).unwrap();
             while grading.step().unwrap().is_some() {}
             let counterexamples = grading.take_counterexamples().into_iter().collect();
             let mut grade = grading.finish();
             use_caption_words(&mut grade, &exercise, &submission, &counterexamples);
-            Finding::of(&grade.criteria[0].found)
+            Finding::from_found(&grade.criteria[0].found)
         };
         let lost = found(exercise.solutions.first()).reason;
         assert!(lost.starts_with("S1 waited for no replica, so only S1 had “Meet at 9”"), "{lost}");

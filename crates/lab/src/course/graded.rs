@@ -90,7 +90,7 @@ pub(crate) fn draw(
 /// A criterion's result: one reason if it calls for one, and everything else behind it.
 fn criterion(one: &CriterionGrade, grade: &Grade, opened: &Opened, review: &Callback<String>) -> Html {
     let is_withheld = one.passed && one.score < one.maximum && opened.counting.needed.is_none();
-    let Finding { reason, details } = Finding::of(&one.found);
+    let Finding { reason, details } = Finding::from_found(&one.found);
     let (class, mark, reason, details) = match one.passed {
         true if is_withheld => ("met withheld", "– ", one.feedback.clone(), [reason, details]),
         true if opened.exercise.kind == Kind::Build => ("met", "✓ ", String::new(), [reason, details]),
@@ -224,7 +224,7 @@ impl Opened {
             _ => {
                 let points = if grade.maximum == 1 { "point" } else { "points" };
                 let score = format!("{} of {} {points}", grade.score, grade.maximum);
-                match self.best_score().filter(|best| best.share() > Score::of(grade).share()) {
+                match self.best_score().filter(|best| best.share() > Score::from_grade(grade).share()) {
                     Some(best) if best.is_full() => format!("Solved earlier. This try: {score}"),
                     Some(best) => format!("Best so far: {best}. This try: {score}"),
                     None if grade.passed => format!("Solved: {score}"),

@@ -32,7 +32,7 @@ pub(crate) struct AnswerVerdict {
 }
 
 impl AnswerVerdict {
-    fn of(question: &Question, right: &Right, answer: &str) -> Self {
+    fn new(question: &Question, right: &Right, answer: &str) -> Self {
         let (is_right, because) = question.judge(right, answer);
         let option = |id: &str| question.answers.iter().find(|one| one.id == id);
         let with_note = |id: &str, because: String| match option(id).and_then(|one| one.note.as_deref()) {
@@ -153,7 +153,7 @@ impl Opened {
         self.counting = if self.submitted.is_some() {
             Counting { needed: self.exercise.streak(), ..Counting::default() }
         } else {
-            Counting::of(&standing, &self.exercise, &self.answered())
+            Counting::new(&standing, &self.exercise, &self.answered())
         };
         if *self.standing != standing {
             self.standing = Shared::new(standing);
@@ -325,9 +325,9 @@ impl Opened {
         let Some((question, answer)) = open else { return false };
         let verdict = match deciding.step(&exercise, question) {
             Ok(None) => return true,
-            Ok(Some(right)) if self.explains_answers() => AnswerVerdict::of(question, &right, answer),
+            Ok(Some(right)) if self.explains_answers() => AnswerVerdict::new(question, &right, answer),
             Ok(Some(right)) => {
-                let is_right = AnswerVerdict::of(question, &right, answer).is_right;
+                let is_right = AnswerVerdict::new(question, &right, answer).is_right;
                 AnswerVerdict { is_right, because: String::new(), correction: None, see: None }
             }
             Err(error) => {

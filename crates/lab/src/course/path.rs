@@ -93,14 +93,14 @@ mod tests {
     #[test]
     fn a_teachers_sequence_keeps_its_order() {
         let listed = ["lose-an-ok", "one-copy", "survive-any-server", "the-ack"];
-        let outline = Outline::of("T", &listed.map(str::to_owned)).unwrap();
+        let outline = Outline::new("T", &listed.map(str::to_owned)).unwrap();
         let course = outline.course(&exercises(&listed)).unwrap();
         assert_eq!(ids(&course, &outline), listed);
     }
 
     #[test]
     fn in_a_folder_a_challenge_follows_the_lesson_before_it_or_else_comes_last() {
-        let course = Course::of("T", &exercises(&["lose-an-ok", "one-copy", "survive-any-server", "the-ack"]));
+        let course = Course::new("T", &exercises(&["lose-an-ok", "one-copy", "survive-any-server", "the-ack"]));
         assert_eq!(ids(&course, &Outline::default()), ["one-copy", "survive-any-server", "the-ack", "lose-an-ok"]);
     }
 }

@@ -51,7 +51,7 @@ pub(super) fn account() -> Option<Account> {
 
 impl Report {
     /// `None` without a platform.
-    pub(super) fn of(
+    pub(super) fn new(
         progress: &Progress,
         learner: &Learner,
         course: &Course,

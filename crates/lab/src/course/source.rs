@@ -116,7 +116,7 @@ impl Source {
         if Manuscript::read(file, text)?.get("kind").is_some() {
             let exercise = Exercise::parse(file, text)?;
             return Ok(LoadedCourse {
-                map: Course::of(&exercise.title.clone(), &[exercise]),
+                map: Course::new(&exercise.title.clone(), &[exercise]),
                 outline: Outline::default(),
             });
         }

@@ -12,7 +12,7 @@ pub(super) struct Status {
 }
 
 impl Status {
-    pub(super) fn of(standing: &Standing, kind: Kind) -> Self {
+    pub(super) fn new(standing: &Standing, kind: Kind) -> Self {
         let is_lesson = kind == Kind::Lesson;
         let partly = |word: String| Self { mark: "•", class: "done partly", word };
         let begun = |word: String| Self { mark: "▶", class: "begun", word };

@@ -41,7 +41,7 @@ impl Software {
     }
 
     /// This parses the scenario again.
-    pub(crate) fn of(scenario: &Scenario) -> Self {
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Self {
         let database = scenario.system().map(|configuration| Self::Database(configuration.system()));
         database.unwrap_or(Self::Protocol(scenario.settings.policy.files))
     }
@@ -147,7 +147,7 @@ pub(crate) fn story(scenario: &Arc<Scenario>) -> Option<Arc<Scenario>> {
         return Some(Arc::clone(scenario));
     }
     Some(Arc::new(Scenario {
-        title: Software::of(scenario).summary(&scenario.settings.servers),
+        title: Software::from_scenario(scenario).summary(&scenario.settings.servers),
         story:
             "This is your own design. Its files, clients and planned actions come from the scenario that you changed."
                 .to_owned(),

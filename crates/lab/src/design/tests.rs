@@ -18,7 +18,7 @@ fn every_design_starts_empty_and_takes_a_write_at_once() {
         for servers in [*range.start(), range.start() + 1, replicarium_table::SERVERS_LIMIT.min(*range.end())] {
             let design = Design { software, servers, zones: servers.min(2) };
             let scenario = Arc::new(design.scenario("").unwrap());
-            assert_eq!(Software::of(&scenario), software);
+            assert_eq!(Software::from_scenario(&scenario), software);
             assert!(story(&scenario).is_none());
             let mut session = Session::new(&scenario, scenario.seed);
             assert_eq!(session.view().servers.len(), servers, "{design:?}");

@@ -80,7 +80,7 @@ impl DialogHost {
             out.pause();
         }
         let narration = match page {
-            Page::Caption if is_table => session.named(Overview::of(session).caption.text()),
+            Page::Caption if is_table => session.named(Overview::from_session(session).caption.text()),
             Page::Caption => Run::new(session.clone()).caption().text(),
             _ => String::new(),
         };

@@ -16,7 +16,7 @@ use crate::dialogs::modal::Modal;
 use crate::labels::Shared;
 use crate::names;
 
-pub(crate) fn of_draft(draft: &Draft, session: &Session, view: Shared<View>, act: Callback<Act>) -> Html {
+pub(crate) fn draft_dialog(draft: &Draft, session: &Session, view: Shared<View>, act: Callback<Act>) -> Html {
     let opened = if draft.known {
         Opened::write(draft.name.clone(), draft.text.clone(), &view)
     } else {
@@ -41,7 +41,7 @@ fn upload(act: &Callback<Act>) -> Html {
     }
 }
 
-pub(crate) fn of_copy(
+pub(crate) fn copy_dialog(
     server: ServerId,
     file: FileId,
     session: &Session,

@@ -215,7 +215,7 @@ impl CopyCheck {
         let exercise = &self.exercise;
         let submission = match task {
             Task::DoNothing(seed) => Submission { seed, ..Submission::new(exercise) },
-            Task::Solve(index) => Submission::of(exercise, self.solutions.get(index)),
+            Task::Solve(index) => Submission::from_exercise(exercise, self.solutions.get(index)),
             Task::Answer(seed) => {
                 let variant = exercise.drawn(seed)?;
                 let running = Running::new(&variant.scenario, seed, &[]);

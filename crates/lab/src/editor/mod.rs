@@ -228,7 +228,7 @@ fn listeners(window: &web_sys::Window, link: &html::Scope<Editor>) -> [EventList
     let on_key = move |event: &Event| {
         let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return };
         let has_modifier = (key.ctrl_key() || key.meta_key()) && !key.alt_key();
-        if has_modifier && let Some(step) = UndoStep::of_key(&key.key(), key.shift_key()) {
+        if has_modifier && let Some(step) = UndoStep::from_key(&key.key(), key.shift_key()) {
             event.prevent_default();
             send.emit(Message::Step(step));
         }

@@ -190,7 +190,9 @@ impl Work {
             Job::Near { exercise, tries, grading, found } => {
                 let Some(one) = tries.last() else { return Some(Found::Near(core::mem::take(found))) };
                 let begin = || {
-                    Grading::new(exercise, &Submission::of(exercise, Some(one)), &Secret::default()).ok().map(Box::new)
+                    Grading::new(exercise, &Submission::from_exercise(exercise, Some(one)), &Secret::default())
+                        .ok()
+                        .map(Box::new)
                 };
                 let graded = match grading.take().or_else(begin) {
                     None => None,

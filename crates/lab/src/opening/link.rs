@@ -27,7 +27,7 @@ pub(crate) fn follow(fragment: &str, runs: &Runs, out: &mut Effects) {
         out.error(error_message);
         return;
     }
-    match Opening::of_link(fragment) {
+    match Opening::from_link(fragment) {
         Ok(opening) => {
             out.open("the linked run", opening, |opened, out| {
                 out.send(Act::SavedRuns(SavedRunsAct::Begin(Box::new(opened.session), HistoryChange::Replace)));

@@ -22,7 +22,7 @@ struct BackupRow {
 }
 
 impl Backups {
-    pub(crate) fn of(session: &Session) -> Self {
+    pub(crate) fn from_session(session: &Session) -> Self {
         let suggested = session.suggested_restore();
         let row = |BackupView { settings, status, .. }: BackupView| {
             let name = settings.name;

@@ -67,7 +67,7 @@ fn offer(offer: Offer, locks: &Locks, act: &Callback<Act>) -> Html {
 }
 
 /// The controls for a server's disk, clock, connectivity and zone.
-pub(crate) fn of_server(server: &ServerView, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
+pub(crate) fn server_controls(server: &ServerView, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
     html! {
         <div class="faults">
             { chooser("fault-disk", "Disk", faults::disk(server), locks, act) }
@@ -81,7 +81,7 @@ pub(crate) fn of_server(server: &ServerView, view: &View, locks: &Locks, act: &C
 }
 
 /// The control for one of a server's links.
-pub(crate) fn of_link(server: ServerId, link: &LinkView, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
+pub(crate) fn link_control(server: ServerId, link: &LinkView, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
     let own = NodeId::Server(server);
     let other = if link.first == own { link.second } else { link.first };
     let id = format!("fault-link-{}", labels::node_slug(other));
@@ -102,7 +102,7 @@ pub(crate) fn rot(server: ServerId, file: &str, locks: &Locks, act: &Callback<Ac
 }
 
 /// The coordinator's nodes, each with a button to crash or restart it.
-pub(crate) fn of_coordinator(view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
+pub(crate) fn coordinator_controls(view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
     let rows = view.coordinator.nodes.iter().map(|node| {
         let id = node.id;
         let state = match (node.is_up, node.leads) {

@@ -60,7 +60,7 @@ impl Component for Inspector {
                 }
                 if !view.coordinator.nodes.is_empty() {
                     <h2 key="coordinator-title">{ "Coordinator" }</h2>
-                    <div key="coordinator">{ faults::of_coordinator(view, locks, act) }</div>
+                    <div key="coordinator">{ faults::coordinator_controls(view, locks, act) }</div>
                 }
             </div>
         })
@@ -120,9 +120,9 @@ fn details(
                 </div>
             }
             <h2 key="faults-title">{ "Faults" }</h2>
-            <div key="faults">{ faults::of_server(server, view, locks, act) }</div>
+            <div key="faults">{ faults::server_controls(server, view, locks, act) }</div>
             <h2 key="links-title">{ "Links" }</h2>
-            <div key="links" class="faults">{ for links.map(|link| faults::of_link(server.id, link, view, locks, act)) }</div>
+            <div key="links" class="faults">{ for links.map(|link| faults::link_control(server.id, link, view, locks, act)) }</div>
         </>
     }
 }

@@ -41,7 +41,7 @@ struct ServerDetails {
 }
 
 impl ServerDetails {
-    fn of(server: ServerId, session: &Session, snapshot: &Snapshot) -> Self {
+    fn new(server: ServerId, session: &Session, snapshot: &Snapshot) -> Self {
         let mut lines = match snapshot.scene.focus {
             Some(focus) => session.server_lines_of(server, focus.group),
             None => session.server_lines(server),
@@ -57,7 +57,7 @@ impl Sidebar {
             is_folded: false,
             tab: Tab::Ledger,
             tab_before_diagram: None,
-            metrics: Shared::new(Figures::of(session, view)),
+            metrics: Shared::new(Figures::new(session, view)),
             metrics_at_ms: 0.0,
             inspected: None,
             details: ServerDetails::default(),
@@ -111,14 +111,14 @@ impl Sidebar {
     pub(crate) fn sync(&mut self, session: &Session, snapshot: &Snapshot, is_due: bool) {
         if self.tab == Tab::Figures && (is_due || dom::now_ms() - self.metrics_at_ms >= METRICS_EVERY_MS) {
             self.metrics_at_ms = dom::now_ms();
-            let metrics = Figures::of(session, &snapshot.live);
+            let metrics = Figures::new(session, &snapshot.live);
             if metrics != *self.metrics {
                 self.metrics = Shared::new(metrics);
             }
         }
         let server = if self.tab == Tab::Inspect { self.inspected } else { None };
         if is_due || self.details.server != server {
-            self.details = server.map_or_default(|server| ServerDetails::of(server, session, snapshot));
+            self.details = server.map_or_default(|server| ServerDetails::new(server, session, snapshot));
         }
     }
 
@@ -143,7 +143,7 @@ impl Sidebar {
         let view = &monitor.snapshot().for_panes;
         html! {
             <Panes key="panes" tab={self.tab} view={view.clone()} verdicts={monitor.snapshot().verdicts.clone()} start={session.start()}
-                wanted={WantedCopies::of(session, view)} backups={Backups::of(session)} applied_twice={ledger::applied_twice(session, view)}
+                wanted={WantedCopies::new(session, view)} backups={Backups::from_session(session)} applied_twice={ledger::applied_twice(session, view)}
                 figures={self.metrics.clone()} broken={monitor.violations()} failures={self.failures(session, view)}
                 selected={self.inspected} lines={self.details.lines.clone()}
                 event={diagram.pinned_details()} moment={diagram.moment()} {has_search} {locks} act={act.clone()} />

@@ -39,5 +39,5 @@ pub(super) fn rows(backup: &BackupSettings) -> Vec<(Row, Value)> {
         };
         Some((row(key, label, Widget::List, Live::Beginning, choices, help), Value::from(value)))
     };
-    values::of_backup(backup).into_iter().filter_map(of_setting).collect()
+    values::backup_values(backup).into_iter().filter_map(of_setting).collect()
 }

@@ -71,22 +71,22 @@ fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refus
     let servers = settings.servers.len();
     let copies = copies(scenario, key, value);
     match protocol::name(settings.policy.files) {
-        "erasure" => of_shards(numbers(["data_shards", "parity_shards", "extra_shards"]), servers, copies),
-        "quorum" => of_quorums(numbers(["replication_factor", "write_quorum", "read_quorum"]), servers, copies),
+        "erasure" => shards_refusal(numbers(["data_shards", "parity_shards", "extra_shards"]), servers, copies),
+        "quorum" => quorums_refusal(numbers(["replication_factor", "write_quorum", "read_quorum"]), servers, copies),
         "primary-replica" if rule("when_short") == "\"wait\"" => {
             let grows = scenario.plan.iter().any(|timed| matches!(timed.command, Command::AddServer { .. }));
             // A client without a workload writes nothing that would wait for acks.
             let idle = (1..).zip(&settings.clients).filter(|(_, client)| client.workload.is_none());
             let idle: Vec<String> = idle.map(|(number, _): (usize, _)| format!("clients[{number}].copies")).collect();
             let copies = copies.into_iter().filter(|(field, _)| !idle.contains(field)).collect();
-            of_acks(rule("acks").parse().ok()?, (!grows).then_some(servers), copies)
+            acks_refusal(rule("acks").parse().ok()?, (!grows).then_some(servers), copies)
         }
-        "multi-primary" => of_edits(scenario, rule("resolution").trim_matches('"')),
+        "multi-primary" => edits_refusal(scenario, rule("resolution").trim_matches('"')),
         _ => None,
     }
 }
 
-fn of_edits(scenario: &Scenario, resolution: &str) -> Option<Refusal> {
+fn edits_refusal(scenario: &Scenario, resolution: &str) -> Option<Refusal> {
     (1..).zip(&scenario.plan).find_map(|(number, timed): (usize, _)| {
         let Command::ByClient { request: FileRequest::Edit { edit, .. }, .. } = &timed.command else { return None };
         let needed = edit.data_type().noun();
@@ -96,7 +96,7 @@ fn of_edits(scenario: &Scenario, resolution: &str) -> Option<Refusal> {
     })
 }
 
-fn of_shards([data, parity, extra]: [usize; 3], servers: usize, copies: Vec<(String, usize)>) -> Option<Refusal> {
+fn shards_refusal([data, parity, extra]: [usize; 3], servers: usize, copies: Vec<(String, usize)>) -> Option<Refusal> {
     let shards = data + parity;
     if extra > parity {
         let message = format!("no write can store {data} + {extra} of {shards} shards; lower extra_shards to {parity}");
@@ -111,7 +111,7 @@ fn of_shards([data, parity, extra]: [usize; 3], servers: usize, copies: Vec<(Str
     Some((field, format!("a file in {data} + {parity} shards can't have copies = {count}; leave out its copies")))
 }
 
-fn of_quorums([factor, write, read]: [usize; 3], servers: usize, copies: Vec<(String, usize)>) -> Option<Refusal> {
+fn quorums_refusal([factor, write, read]: [usize; 3], servers: usize, copies: Vec<(String, usize)>) -> Option<Refusal> {
     let misfit = |replicas: usize, source: &str| {
         let above = |letter: char, count: usize, name: &'static str| {
             let message = format!("{letter} = {count} is above N = {replicas}; lower {name} or raise {source}");
@@ -130,7 +130,7 @@ fn of_quorums([factor, write, read]: [usize; 3], servers: usize, copies: Vec<(St
 }
 
 /// `servers` is none if the scenario adds some later.
-fn of_acks(acks: usize, servers: Option<usize>, copies: Vec<(String, usize)>) -> Option<Refusal> {
+fn acks_refusal(acks: usize, servers: Option<usize>, copies: Vec<(String, usize)>) -> Option<Refusal> {
     if let Some(servers) = servers.filter(|servers| *servers <= acks) {
         let cluster = if servers == 1 { "a single server".to_owned() } else { servers_text(servers) };
         let reason = format!("a cluster of {cluster} has no more replicas than that");

@@ -81,7 +81,7 @@ pub(crate) fn value(key: &str, settings: &WorldSettings) -> Value {
     }
     let found = match key.split_once('.') {
         Some(("policy" | "protocol", name)) => settings.policy.value(name),
-        _ => values::of_cluster(settings).into_iter().find_map(|(other, value)| (other == key).then_some(value)),
+        _ => values::cluster_values(settings).into_iter().find_map(|(other, value)| (other == key).then_some(value)),
     };
     found.map_or_else(|| plain(if key == "disk.capacity" { NO_LIMIT } else { "" }.to_owned()), Value::from)
 }
@@ -91,7 +91,7 @@ pub(crate) fn client_value(key: &str, client: &ClientSettings) -> Value {
     let idle = Workload { rate_per_second_hundredths: 0, ..Workload::default() };
     let client = ClientSettings { workload: client.workload.or(Some(idle)), ..client.clone() };
     let name = key.trim_start_matches("clients[#].");
-    let found = values::of_client(&client).into_iter().find_map(|(other, value)| (other == name).then_some(value));
+    let found = values::client_values(&client).into_iter().find_map(|(other, value)| (other == name).then_some(value));
     let mut value = found.map_or_else(|| plain(String::new()), Value::from);
     value.label += match name {
         "workload.rate" => " per second",

@@ -118,7 +118,7 @@ impl Runs {
     /// The outcome of the current run: live at its end, and from its summary when rewound.
     pub(crate) fn outcome(&self, live: &View, verdicts: &Verdicts) -> BranchOutcome {
         if self.session().now() == self.session().end() {
-            BranchOutcome::of(live, verdicts)
+            BranchOutcome::new(live, verdicts)
         } else {
             self.summaries.outcome(&self.branches)
         }

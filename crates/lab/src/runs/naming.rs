@@ -10,7 +10,7 @@ pub(super) fn branch_name(current: &Session, session: &Session) -> String {
     let old = current.scenario();
     let new = session.scenario();
     if design::is_new_cluster(new) && old.source != new.source {
-        return Software::of(new).summary(&new.settings.servers);
+        return Software::from_scenario(new).summary(&new.settings.servers);
     }
     if old.slug != new.slug {
         return new.title.clone();

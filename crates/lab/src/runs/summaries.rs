@@ -44,7 +44,7 @@ impl Summaries {
     pub(super) fn remember_current(&mut self, branches: &Branches, timeline: &Timeline) {
         let session = branches.session();
         if self.track(branches).is_none() && session.now() == session.end() && !timeline.is_behind(session) {
-            self.known.insert(branches.current(), BranchSummary::of(session, timeline));
+            self.known.insert(branches.current(), BranchSummary::new(session, timeline));
         }
     }
 
@@ -105,7 +105,7 @@ impl Summaries {
 
     fn start_scan(&self, branches: &Branches) -> Option<RunningScan> {
         let branch = self.next_to_scan(branches)?;
-        let opening = Opening::of_run(&branch.run, Some(branch.run.end));
+        let opening = Opening::from_run(&branch.run, Some(branch.run.end));
         Some(RunningScan { branch: branch.id, scan: BranchScan::Running(Box::new(opening)) })
     }
 

@@ -25,7 +25,7 @@ pub(super) struct BranchSummary {
 
 impl BranchSummary {
     /// The track of a session; its outcome is not known yet.
-    pub(super) fn of(session: &Session, timeline: &Timeline) -> Self {
+    pub(super) fn new(session: &Session, timeline: &Timeline) -> Self {
         Self {
             end: session.end(),
             commands: session.commands().len(),
@@ -70,7 +70,7 @@ impl BranchScan {
                     timeline.refresh(session, Due::ALL);
                 }
                 let (session, timeline) = *read;
-                let summary = BranchSummary::of(&session, &timeline);
+                let summary = BranchSummary::new(&session, &timeline);
                 let horizon = (session.end() + SETTLE).since(session.start()).max(session.scenario().until);
                 Self::Settling(Box::new((Opening::further(session, horizon), summary)))
             }
@@ -110,7 +110,7 @@ mod tests {
     fn outcome(session: Session) -> BranchOutcome {
         let runs = Branches::new(session, "left");
         let run = runs.run(runs.current()).expect("it is the current one");
-        let mut scan = BranchScan::Running(Box::new(Opening::of_run(&run, Some(run.end))));
+        let mut scan = BranchScan::Running(Box::new(Opening::from_run(&run, Some(run.end))));
         loop {
             match scan.slice(|| true).expect("it can be run") {
                 Progress::Pending(next) => scan = next,

@@ -231,7 +231,7 @@ fn open_visit(visit: Visit, bytes: Option<Vec<u8>>, out: &mut Effects) {
     let destination = destination(visit.run_id, HistoryChange::Replace);
     let untouched = |fragment: String| match fragment.as_str() {
         "" => Some(default_run()),
-        link => Opening::of_link(link).ok(),
+        link => Opening::from_link(link).ok(),
     };
     if let Some(bytes) = bytes {
         open(destination, bytes, out);

@@ -45,7 +45,7 @@ fn design_title(run: &Run) -> String {
     let added = run.commands.iter().filter(|timed| matches!(timed.command, Command::AddServer { .. })).count();
     let removed = run.commands.iter().filter(|timed| matches!(timed.command, Command::RemoveServer { .. })).count();
     let servers = (scenario.settings.servers.len() + added).saturating_sub(removed);
-    format!("{}: {}, {}", scenario.title, Software::of(scenario).title(), counted(servers as u64, "server"))
+    format!("{}: {}, {}", scenario.title, Software::from_scenario(scenario).title(), counted(servers as u64, "server"))
 }
 
 /// The files that the user has written in any branch, newest first.

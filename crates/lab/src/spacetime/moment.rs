@@ -83,7 +83,7 @@ fn frame_of(details: &EventDetails, session: &Session) -> Frame {
     if view.servers.iter().flat_map(|server| &server.copies).any(|copy| is_named(&copy.name)) {
         view.servers.iter_mut().for_each(|server| server.copies.retain(|copy| is_named(&copy.name)));
     }
-    let scene = Scene::of(session, &view, Detail { zones: false, ..Detail::FULL }, None);
+    let scene = Scene::new(session, &view, Detail { zones: false, ..Detail::FULL }, None);
     Frame { view: Shared::new(view), scene: Shared::new(scene) }
 }
 

@@ -90,7 +90,7 @@ impl Component for LabStage {
 
     fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         let Props { handle, act, has_menus, .. } = ctx.props();
-        let target = |event: &Event| Target::of_event(event, &self.frame);
+        let target = |event: &Event| Target::from_event(event, &self.frame);
         match message {
             Message::Frame(frame) => self.frame = frame,
             Message::Resized => {
@@ -105,7 +105,7 @@ impl Component for LabStage {
                 self.open(ctx, target);
             }
             Message::ContextMenu(event) => {
-                let Some(target) = Target::of_chip(&event, &self.frame).or_else(|| target(&event)) else {
+                let Some(target) = Target::from_chip(&event, &self.frame).or_else(|| target(&event)) else {
                     return false;
                 };
                 event.prevent_default();

@@ -40,7 +40,7 @@ impl Drag {
     /// Starts with the main button or the first finger. If a finger scrolls instead, the browser cancels the pointer.
     pub(super) fn begin(event: &PointerEvent, frame: &Frame, stage: &Stage) -> Option<Self> {
         let topology = frame.scene.topology;
-        let what = match Target::of_event(event, frame) {
+        let what = match Target::from_event(event, frame) {
             _ if event.button() != 0 || !event.is_primary() => return None,
             Some(Target::Zone(zone)) if topology.groups_zones() => Dragged::Zone(zone),
             _ if topology == Topology::Crowd => return None,

@@ -198,7 +198,7 @@ impl MenuContext<'_> {
             }
             _ => self.item(action.slug(), action.label(), action.effect(), acts),
         };
-        Item { key: keys::of_server_action(action), ..item }
+        Item { key: keys::server_action_key(action), ..item }
     }
 
     /// The items for a server whose group elects its own leader.

@@ -48,9 +48,9 @@ pub(crate) struct Snapshot {
 impl Snapshot {
     pub(crate) fn new(session: &Session, detail: Detail) -> Self {
         let live = Shared::new(shown_view(session));
-        let verdicts = Verdicts::of(session, &live);
+        let verdicts = Verdicts::new(session, &live);
         Self {
-            scene: Shared::new(Scene::of(session, &live, detail, None)),
+            scene: Shared::new(Scene::new(session, &live, detail, None)),
             hint: Shared::new(hint(session, &live, &verdicts)),
             verdicts,
             last_changed: live.clone(),
@@ -142,7 +142,7 @@ impl Snapshot {
         if !has_same_verdicts || !same(&self.live, &self.last_changed) {
             self.last_changed = self.live.clone();
         }
-        let scene = Scene::of(session, &self.live, self.scene.detail, Some(&self.scene));
+        let scene = Scene::new(session, &self.live, self.scene.detail, Some(&self.scene));
         if scene != *self.scene {
             self.scene = Shared::new(scene);
         }
@@ -152,7 +152,7 @@ impl Snapshot {
 /// The menus and panes show the same roles as the stage.
 fn shown_view(session: &Session) -> View {
     let mut view = session.view();
-    if let Some(focus) = Focus::of(session) {
+    if let Some(focus) = Focus::from_session(session) {
         focus.apply(&mut view);
     }
     view

@@ -29,7 +29,7 @@ pub(crate) enum Target {
 
 impl Target {
     /// The stage element on which a DOM event occurred.
-    pub(super) fn of_event(event: &Event, Frame { scene, .. }: &Frame) -> Option<Self> {
+    pub(super) fn from_event(event: &Event, Frame { scene, .. }: &Frame) -> Option<Self> {
         let slug = closest(event, "data-target")?;
         let servers = scene.cards.iter().map(|card| Self::Server(card.id));
         let clients = scene.clients.iter().map(|client| Self::Client(client.id));
@@ -40,7 +40,7 @@ impl Target {
     }
 
     /// The copy on whose chip a DOM event occurred.
-    pub(super) fn of_chip(event: &Event, Frame { view, .. }: &Frame) -> Option<Self> {
+    pub(super) fn from_chip(event: &Event, Frame { view, .. }: &Frame) -> Option<Self> {
         let server = closest(event, "data-server")?;
         let file = closest(event, "data-file")?;
         let server = view.servers.iter().find(|one| one.id.0.to_string() == server)?;

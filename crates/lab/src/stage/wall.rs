@@ -67,11 +67,11 @@ mod tests {
     use super::*;
 
     fn scene(session: &Session) -> Scene {
-        Scene::of(session, &session.view(), Detail::FULL, None)
+        Scene::new(session, &session.view(), Detail::FULL, None)
     }
 
     fn lay_out(session: &Session, size: (f64, f64)) -> Layout {
-        Layout::new(&Input::of(&scene(session), size, &Adjustments::default()))
+        Layout::new(&Input::new(&scene(session), size, &Adjustments::default()))
     }
 
     fn stage() -> (Session, Layout) {

@@ -44,7 +44,7 @@ pub(crate) struct Flag {
 
 /// A run's flags in time order, from the same data as the space-time diagram and the list of invariants.
 pub(crate) fn flags(session: &Session, causality: &Causality, broken: &[ViolationView]) -> Vec<Flag> {
-    let losses = causality.losses().iter().flat_map(|loss| of_loss(session, causality, loss));
+    let losses = causality.losses().iter().flat_map(|loss| loss_flags(session, causality, loss));
     let promises = broken.iter().map(|one| Flag {
         at: one.at,
         kind: Kind::Violation,
@@ -57,7 +57,7 @@ pub(crate) fn flags(session: &Session, causality: &Causality, broken: &[Violatio
 }
 
 /// The two flags of a loss, or one if the same event made it unavoidable and caused it.
-fn of_loss(session: &Session, causality: &Causality, loss: &Loss) -> Vec<Flag> {
+fn loss_flags(session: &Session, causality: &Causality, loss: &Loss) -> Vec<Flag> {
     let name = format!("{} {}", session.file_name(loss.file), loss.version);
     let at = |event| causality.event(session, event).map(|found| found.at);
     let certain = if loss.certain == loss.carried_out { None } else { at(loss.certain) };

@@ -27,10 +27,10 @@ pub(crate) enum BranchOutcome {
 impl BranchOutcome {
     pub(crate) fn now(session: &Session) -> Self {
         let view = session.view();
-        Self::of(&view, &Verdicts::of(session, &view))
+        Self::new(&view, &Verdicts::new(session, &view))
     }
 
-    pub(crate) fn of(view: &View, verdicts: &Verdicts) -> Self {
+    pub(crate) fn new(view: &View, verdicts: &Verdicts) -> Self {
         let rows = &view.ledger.rows;
         let files = |verdict: Verdict| rows.iter().filter(|row| row.verdict == verdict).count();
         let services = |verdict: ServiceVerdict| verdicts.rows().filter(|row| row.verdict == verdict).count();

@@ -38,7 +38,7 @@ fn is_recovery(event: &Event) -> bool {
 }
 
 impl Line {
-    fn of(session: &Session, event: &Event) -> Self {
+    fn new(session: &Session, event: &Event) -> Self {
         let epoch = match event.kind {
             EventKind::Promoted { epoch, .. } => Some(epoch.0),
             EventKind::BecamePrimary { epoch, .. }
@@ -191,7 +191,7 @@ impl Timeline {
         let unlogged = events.skip(self.logged);
         let newest: Vec<Event> = unlogged.iter().rev().filter(is_shown).take(LINES_LIMIT).collect();
         self.has_new_lines |= !newest.is_empty();
-        self.recent.extend(newest.into_iter().rev().map(|event| Rc::new(Line::of(session, &event))));
+        self.recent.extend(newest.into_iter().rev().map(|event| Rc::new(Line::new(session, &event))));
         let surplus = self.recent.len().saturating_sub(LINES_LIMIT);
         self.recent.drain(..surplus);
         self.logged = events.len();
@@ -199,14 +199,14 @@ impl Timeline {
 
     /// Marks new events on the track, and records server failures and new epochs.
     fn mark(&mut self, session: &Session, new: EventList<'_>, announcements: &mut Vec<Rc<Line>>) {
-        let focus = Focus::of(session);
+        let focus = Focus::from_session(session);
         let known = self.next_track.marks.last().map(|mark| mark.id);
         let is_good = |mark: &&Mark| mark.importance == Importance::Good;
         let mut last_good = self.next_track.marks.iter().rev().find(is_good).map(|mark| mark.at);
         for (place, event) in (self.read..).zip(new) {
             let importance = event.importance();
             if place >= self.old && is_recovery(&event) && !session.concerns_nobody(&event) {
-                announcements.push(Rc::new(Line::of(session, &event)));
+                announcements.push(Rc::new(Line::new(session, &event)));
             }
             let is_marked = !matches!(importance, Importance::Routine | Importance::Notable | Importance::Waiting);
             let is_crowded =
@@ -214,7 +214,7 @@ impl Timeline {
             if !is_marked || is_crowded || session.concerns_nobody(&event) {
                 continue;
             }
-            let line = Rc::new(Line::of(session, &event));
+            let line = Rc::new(Line::new(session, &event));
             if line.at >= session.start() && known.is_none_or(|known| line.id > known) {
                 let Line { id, at, importance, sentence, .. } = (*line).clone();
                 self.next_track.marks.push(Mark { id, at, importance, sentence });

@@ -30,7 +30,7 @@ pub(crate) struct Scale {
 impl Scale {
     /// The smallest round scale that fits the run. It changes only a few times per run, so that positions don't move
     /// under the pointer.
-    pub(crate) fn of(start: Time, end: Time) -> Self {
+    pub(crate) fn new(start: Time, end: Time) -> Self {
         let reached = end.since(start).as_micros();
         let mut room = SHORTEST.as_micros();
         // 200 ms, 500 ms, 1 s, 2 s, 5 s, and so on.
@@ -134,7 +134,7 @@ mod tests {
     #[test]
     fn the_scale_changes_in_steps_that_are_round() {
         let start = Time::from_micros(400_000);
-        let room = |milliseconds: u64| Scale::of(start, start + Span::from_millis(milliseconds)).room;
+        let room = |milliseconds: u64| Scale::new(start, start + Span::from_millis(milliseconds)).room;
         let expected =
             [(0, 200), (200, 200), (201, 500), (501, 1_000), (1_100, 2_000), (2_001, 5_000), (33_200, 50_000)];
         for (reached, room_ms) in expected {
@@ -144,7 +144,7 @@ mod tests {
 
     #[test]
     fn ticks_are_at_round_times_within_the_track() {
-        let scale = Scale::of(Time::from_micros(400_000), Time::from_micros(2_300_000));
+        let scale = Scale::new(Time::from_micros(400_000), Time::from_micros(2_300_000));
         let ticks: Vec<u64> = scale.ticks().iter().map(|tick| tick.since(scale.start).as_micros()).collect();
         assert_eq!(ticks, [500_000, 1_000_000, 1_500_000]);
         assert!((scale.percent(scale.max()) - 100.0).abs() < f64::EPSILON);

@@ -91,7 +91,7 @@ impl Component for Transport {
         // All branches share one scale, which has to fit the longest.
         let longest =
             tree.iter().map(|branch_row| *start + branch_row.end.since(branch_row.start)).fold(*end, Time::max);
-        let scale = Scale::of(*start, longest);
+        let scale = Scale::new(*start, longest);
         names::shown(html! {
             <>
                 <div key="controls" class="transport" role="group" aria-label="Time">

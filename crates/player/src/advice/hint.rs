@@ -26,7 +26,7 @@ pub fn hint(session: &Session, view: &View, verdicts: &Verdicts) -> Hint {
         Some(outage) => format!("{outage} {}", service_troubles(session, view, verdicts).text()).trim_end().to_owned(),
         None => caption(&Beat::Summary, session, view, verdicts).text(),
     };
-    let urgent = remedy::of_services(verdicts).or_else(|| remedy::most_urgent(session, view));
+    let urgent = remedy::service_recommendation(verdicts).or_else(|| remedy::most_urgent(session, view));
     if let Some(Recommendation { reason, label, command }) = urgent {
         let advice = session.named(format!("{reason} {label}."));
         return Hint { text: format!("{state} {advice}"), button: Some((label, command)) };

@@ -55,7 +55,7 @@ pub(crate) enum StepProblem {
 }
 
 impl StepProblem {
-    pub(crate) fn of_text(text: &str) -> Option<Self> {
+    pub(crate) fn from_text(text: &str) -> Option<Self> {
         match cleaned(text).chars().count() {
             0 => Some(Self::Blank),
             characters => (characters > STEP_TEXT_LIMIT_CHARACTERS).then_some(Self::TooLong { characters }),
@@ -81,7 +81,7 @@ impl fmt::Display for StepProblem {
 impl DraftStep {
     pub(crate) fn problem(&self, run: &Fingerprints) -> Option<StepProblem> {
         if self.is_of(run) || self.undone_run(run).is_some() {
-            StepProblem::of_text(&self.text)
+            StepProblem::from_text(&self.text)
         } else {
             Some(StepProblem::RunChanged)
         }
@@ -141,7 +141,7 @@ pub(crate) struct Draft {
 
 impl Draft {
     /// The draft before any edit. It has the title and the steps of a user's own scenario.
-    pub(crate) fn of(scenario: &Scenario) -> Self {
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Self {
         let mut draft = Self {
             version: VERSION,
             title: DEFAULT_TITLE.to_owned(),
@@ -189,7 +189,7 @@ impl Draft {
     /// Adds a step at the session's present moment, and returns its index.
     pub(crate) fn add(&mut self, session: &Session, text: &str) -> usize {
         let at = session.now().since(session.start());
-        let run = Fingerprints::of(session);
+        let run = Fingerprints::from_session(session);
         let is_earlier = |step: &DraftStep| match step.undo {
             Some(undo) if !step.is_of(&run) => undo.returns_to <= at,
             _ => step.at <= at,
@@ -209,14 +209,14 @@ impl Draft {
 
     /// Keeps the steps that describe the run that an undo or a redo has just left. Returns whether there are any.
     pub(crate) fn keep_undone(&mut self, before: &Session, after: &Session) -> bool {
-        let undone = Fingerprints::of(before);
-        let kept = Fingerprints::of(after);
+        let undone = Fingerprints::from_session(before);
+        let kept = Fingerprints::from_session(after);
         if before.scenario().source != after.scenario().source || undone.before_actions() != kept.before_actions() {
             return false;
         }
         let is_undone = |step: &DraftStep| step.is_of(&undone) && !step.is_of(&kept);
         let last_caption = self.steps.iter().filter(|step| is_undone(step)).map(|step| step.at).max();
-        let Some(run) = last_caption.and_then(|at| UndoneRun::of(before, at)) else { return false };
+        let Some(run) = last_caption.and_then(|at| UndoneRun::new(before, at)) else { return false };
         let returns_to = after.now().since(after.start());
         let undo = Undo { run: undone.after_actions(), initial: undone.before_actions(), returns_to };
         for step in &mut self.steps {
@@ -232,8 +232,8 @@ impl Draft {
 
     /// Makes this the draft of both runs, although its steps describe only one. Returns whether it has changed.
     pub(crate) fn carry(&mut self, original: &Session, rerun: &Session) -> bool {
-        let before = Fingerprints::of(original);
-        let after = Fingerprints::of(rerun);
+        let before = Fingerprints::from_session(original);
+        let after = Fingerprints::from_session(rerun);
         let starts_over = rerun.commands().is_empty()
             && before.before_actions() == after.before_actions()
             && original.scenario().source == rerun.scenario().source;
@@ -297,7 +297,7 @@ impl Draft {
             let first_own = scenario.tries[number - 1].added.first();
             let returns_to = first_own.map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
             let run = fingerprint::checksum(&format!("variation {number}"));
-            self.undone_runs.insert(run, UndoneRun::of_variation(&varied));
+            self.undone_runs.insert(run, UndoneRun::from_variation(&varied));
             undos.insert(number, Undo { run, initial, returns_to });
         }
         for (step, moment) in presentation.steps.iter().zip(moments(scenario, &presentation.steps)) {

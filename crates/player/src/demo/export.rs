@@ -97,7 +97,7 @@ pub(crate) struct Exporter {
 impl Exporter {
     /// Exports the whole recorded run, wherever its playhead is, with those steps that have no problem.
     pub(crate) fn new(session: &Session, draft: &Draft) -> Self {
-        let run = Fingerprints::of(session);
+        let run = Fingerprints::from_session(session);
         let mut keys = Vec::new();
         let mut steps = Vec::new();
         for step in draft.usable_steps(&run) {
@@ -195,7 +195,7 @@ impl Exporter {
     }
 
     fn start_checking(&mut self, session: &Session) -> Result<(), ExportError> {
-        let plan = plan::of(session);
+        let plan = plan::planned_commands(session);
         if plan.len() > PLAN_LIMIT {
             return Err(ExportError::TooManyCommands(plan.len()));
         }
@@ -220,7 +220,7 @@ impl Exporter {
         if self.outcome.len() > EXPECTATIONS_LIMIT {
             self.omissions.push(Omission::Expectations(self.outcome.len()));
         }
-        self.omissions.extend(Omission::of_original(&self.run, keeps_variations));
+        self.omissions.extend(Omission::for_original(&self.run, keeps_variations));
         self.phase = Phase::Checking;
         self.opening = Opening::like_until(&Arc::new(scenario), session.seed(), Vec::new(), self.until);
         Ok(())
@@ -296,7 +296,7 @@ fn is_original(session: &Session, draft: &Draft) -> bool {
     if !authored::is_as_written(session) || (scenario.expectations.is_empty() && session.steps().is_empty()) {
         return false;
     }
-    let unedited = Draft::of(scenario);
+    let unedited = Draft::from_scenario(scenario);
     draft.title == unedited.title && draft.steps == unedited.steps
 }
 

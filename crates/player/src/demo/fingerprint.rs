@@ -29,7 +29,7 @@ pub(crate) struct Fingerprints {
 }
 
 impl Fingerprints {
-    pub(crate) fn of(session: &Session) -> Self {
+    pub(crate) fn from_session(session: &Session) -> Self {
         let initial = initial(session.seed(), &session.scenario().overrides);
         let mut fingerprint = initial;
         let mut changes = Vec::new();

@@ -16,7 +16,7 @@ pub(crate) struct Identity {
 }
 
 impl Identity {
-    pub(crate) fn of(scenario: &Scenario) -> Self {
+    pub(crate) fn from_scenario(scenario: &Scenario) -> Self {
         Self {
             checksum: format!("{:08x}", checksum(&scenario.source)),
             name: scenario.built_in_revision().map(|revision| format!("{}@{revision}", scenario.slug)),
@@ -24,7 +24,7 @@ impl Identity {
     }
 
     /// For a draft that an earlier release stored under this checksum.
-    pub(crate) fn of_released(checksum: &str) -> Self {
+    pub(crate) fn from_checksum(checksum: &str) -> Self {
         let rows = RELEASED_TEXTS.lines().filter(|line| !line.starts_with('#'));
         let mut names = rows.filter_map(|row| row.split_once(' '));
         let found = names.find(|(_, checksums)| checksums.split(' ').any(|known| known == checksum));

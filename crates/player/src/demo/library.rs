@@ -39,14 +39,15 @@ pub(crate) struct Others {
 
 /// What a key says about the scenario of its draft.
 pub(crate) fn identity_of_key(key: &str) -> Identity {
-    Identity::of_released(key.trim_start_matches(KEY_PREFIX).split('-').next().unwrap_or_default())
+    Identity::from_checksum(key.trim_start_matches(KEY_PREFIX).split('-').next().unwrap_or_default())
 }
 
 impl Library {
     /// Like [`Self::find`], but begins a draft if the run has none.
     pub(crate) fn open(&self, session: &Session, identity: &Identity) -> (Stored, Others) {
         let (own, others) = self.find(session, identity);
-        let begin = || Stored { key: self.free_key(identity), text: None, draft: Draft::of(session.scenario()) };
+        let begin =
+            || Stored { key: self.free_key(identity), text: None, draft: Draft::from_scenario(session.scenario()) };
         (own.unwrap_or_else(begin), others)
     }
 
@@ -62,7 +63,7 @@ impl Library {
             let list = if is_match { &mut others.runs } else { &mut others.scenarios };
             list.push(Stored { key: key.clone(), text: Some(text.clone()), draft });
         }
-        let run = Fingerprints::of(session);
+        let run = Fingerprints::from_session(session);
         let rank = |(index, Stored { draft, .. }): (usize, &Stored)| {
             let is_carried = draft.is_carried_to(&run);
             let shared = draft.shared_steps(&run).or(is_carried.then_some(0))?;

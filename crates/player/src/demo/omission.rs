@@ -23,7 +23,7 @@ pub(crate) enum Omission {
 }
 
 impl Omission {
-    pub(super) fn of_original(run: &Session, keeps_variations: bool) -> Option<Self> {
+    pub(super) fn for_original(run: &Session, keeps_variations: bool) -> Option<Self> {
         let scenario = run.scenario();
         if !is_own(scenario) {
             return None;

@@ -21,21 +21,21 @@ pub(super) fn expectations(session: &Session) -> Vec<String> {
     }
     all.extend(view.coordinator.primary.map(|primary| format!("primary = \"{primary}\"")));
     for row in rows {
-        all.push(of_file(row, &format!("verdict = \"{}\"", VerdictLabel::from(&row.verdict).as_str())));
+        all.push(file_outcome(row, &format!("verdict = \"{}\"", VerdictLabel::from(&row.verdict).as_str())));
     }
     for server in &view.servers {
         all.push(format!("server = \"{}\"\nstatus = \"{}\"", server.id, StatusLabel::from(&server.status).as_str()));
     }
     for row in rows {
         let fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
-        all.push(of_file(row, &format!("acknowledged = {}", row.acknowledged.map_or(0, |version| version.0))));
-        all.push(of_file(row, &format!("copies = {fresh}")));
+        all.push(file_outcome(row, &format!("acknowledged = {}", row.acknowledged.map_or(0, |version| version.0))));
+        all.push(file_outcome(row, &format!("copies = {fresh}")));
         all.extend(contents(row, view));
     }
     all
 }
 
-fn of_file(row: &LedgerRow, condition: &str) -> String {
+fn file_outcome(row: &LedgerRow, condition: &str) -> String {
     format!("file = {}\n{condition}", toml_string(&row.name))
 }
 
@@ -47,5 +47,5 @@ fn contents(row: &LedgerRow, view: &View) -> Option<String> {
     let text = str::from_utf8(copy.content.bytes()).ok()?;
     let is_readable = text.chars().all(|letter| letter.is_whitespace() || !letter.is_control());
     (is_readable && text.len() <= TEXT_LIMIT_BYTES)
-        .then(|| of_file(row, &format!("server = \"{holder}\"\ntext = {}", toml_string(text))))
+        .then(|| file_outcome(row, &format!("server = \"{holder}\"\ntext = {}", toml_string(text))))
 }

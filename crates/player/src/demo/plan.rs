@@ -50,7 +50,7 @@ pub(super) fn since_start(mut commands: Vec<TimedCommand>, session: &Session) ->
 }
 
 /// All commands until now, in a form that a scenario can hold.
-pub(super) fn of(session: &Session) -> Vec<TimedCommand> {
+pub(super) fn planned_commands(session: &Session) -> Vec<TimedCommand> {
     let mut plan = session.command_history();
     for timed in &mut plan {
         make_writable(&mut timed.command);

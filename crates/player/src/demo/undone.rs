@@ -45,7 +45,7 @@ struct Entry {
 
 impl Entry {
     /// The command's time counts from the start of its run.
-    fn of(timed: &TimedCommand) -> Self {
+    fn from_timed(timed: &TimedCommand) -> Self {
         let command = abridged_command_text(&timed.command, STAND_IN_ABOVE_BYTES).unwrap_or_default();
         let replaced_file = match &*timed.command.plain() {
             Command::Write { file, .. } if command_text(&timed.command).as_ref() != Some(&command) => {
@@ -67,7 +67,7 @@ pub(super) struct Variation<'a> {
 
 impl UndoneRun {
     /// Records a session at least until its last caption. None if it can't be run that far.
-    pub(super) fn of(session: &Session, last_caption: Span) -> Option<Self> {
+    pub(super) fn new(session: &Session, last_caption: Span) -> Option<Self> {
         let until = plan::length(session).max(last_caption);
         let finished = finish(plan::finishing(session, until)).ok()?;
         let outcome = outcome::expectations(&finished).into_iter().take(EXPECTATIONS_LIMIT);
@@ -76,12 +76,13 @@ impl UndoneRun {
             Some(opening) => finish(opening).ok()?,
             None => finished,
         };
-        let entries = plan::since_start(plan::of(&filtered), &filtered).iter().map(Entry::of).collect();
+        let entries =
+            plan::since_start(plan::planned_commands(&filtered), &filtered).iter().map(Entry::from_timed).collect();
         Some(Self { entries, until, has_backup: !session.backups().is_empty(), outcome })
     }
 
     /// Reads a scenario whose active variation is an undone run.
-    pub(super) fn of_variation(varied: &Scenario) -> Self {
+    pub(super) fn from_variation(varied: &Scenario) -> Self {
         let fields = |expectation: &Expectation| {
             let condition = expectation.condition.text();
             if expectation.at == varied.until {
@@ -91,7 +92,7 @@ impl UndoneRun {
             }
         };
         Self {
-            entries: varied.plan.iter().map(Entry::of).collect(),
+            entries: varied.plan.iter().map(Entry::from_timed).collect(),
             until: varied.until,
             has_backup: !varied.backups.is_empty(),
             outcome: varied.expectations.iter().map(fields).collect(),
@@ -100,7 +101,7 @@ impl UndoneRun {
 
     /// `plan` has the commands of the `kept` run.
     pub(super) fn beside(&self, kept: &Session, plan: &[TimedCommand]) -> Variation<'_> {
-        let kept_entries: Vec<Entry> = plan::since_start(plan.to_vec(), kept).iter().map(Entry::of).collect();
+        let kept_entries: Vec<Entry> = plan::since_start(plan.to_vec(), kept).iter().map(Entry::from_timed).collect();
         let shared = self.entries.iter().zip(&kept_entries).take_while(|(own, other)| own == other).count();
         let first_own = self.entries.get(shared).into_iter().chain(kept_entries.get(shared));
         let from = first_own.map(|entry| entry.at).min().unwrap_or(self.until + Span::from_micros(1));

@@ -146,7 +146,7 @@ impl AttackRun {
     pub(super) fn show_in(&self, table: &mut Table, last: &Table, later: Option<LaterSteps>) {
         if let Some(session) = self.session() {
             let view = view_without_traffic(session);
-            let grid = Grid::of(session, &view);
+            let grid = Grid::new(session, &view);
             let monitor = later.zip(last.monitor.as_ref()).and_then(|(later, earlier)| {
                 let verdicts = (later.update_verdicts)(&earlier.verdicts, session, &view);
                 (later.monitor)(session, &grid, &verdicts).map(Monitor::without_marks)

@@ -22,7 +22,7 @@ impl FreePlay {
         self.awaits_verdicts = false;
         let session = self.kill_test.as_ref().map_or(&self.session, KillTest::session);
         let view = view_without_traffic(session);
-        let grid = Grid::of(session, &view);
+        let grid = Grid::new(session, &view);
         if let Some(later) = self.later {
             self.verdicts = (later.update_verdicts)(&self.verdicts, session, &view);
         }
@@ -60,7 +60,7 @@ impl FreePlay {
             rescue: rescue.as_ref(),
             can_undo: !self.undo.is_empty(),
             monitor: monitor.as_ref(),
-            ..Situation::of(session, &view, &grid, is_at_rest)
+            ..Situation::new(session, &view, &grid, is_at_rest)
         };
         guide.observe(&situation, self.later);
         let moment = match (&self.kill_test, guide.topic, self.later) {

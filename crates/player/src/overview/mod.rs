@@ -13,17 +13,17 @@ use crate::run::Run;
 /// The ways to make an [`Overview`].
 pub trait Narrated {
     /// The present moment of a run.
-    fn of(session: &Session) -> Self;
+    fn from_session(session: &Session) -> Self;
     /// The same, with the advice that needs *Undo*. It keeps the `earlier` verdicts if they still hold.
     fn with(session: &Session, earlier: &Verdicts, undo: &UndoState) -> Self;
     /// The same without the advice and the marks, which could give an exercise's answer away.
-    fn of_exercise(session: &Session, earlier: &Verdicts) -> Self;
+    fn for_exercise(session: &Session, earlier: &Verdicts) -> Self;
     /// Like its stage, a story's table shows zones only if they matter.
-    fn of_story(run: &Run) -> Self;
+    fn for_story(run: &Run) -> Self;
 }
 
 impl Narrated for Overview {
-    fn of(session: &Session) -> Self {
+    fn from_session(session: &Session) -> Self {
         Self::with(session, &Verdicts::default(), &UndoState::default())
     }
 
@@ -31,14 +31,14 @@ impl Narrated for Overview {
         Self::build(session, earlier, undo)
     }
 
-    fn of_exercise(session: &Session, earlier: &Verdicts) -> Self {
+    fn for_exercise(session: &Session, earlier: &Verdicts) -> Self {
         let mut overview = Self::with(session, earlier, &UndoState::default());
         overview.table.advice = Advice::default();
         overview.table.monitor = overview.table.monitor.map(Monitor::without_marks);
         overview
     }
 
-    fn of_story(run: &Run) -> Self {
+    fn for_story(run: &Run) -> Self {
         let mut overview = Self::with(run.session(), run.verdicts(), &UndoState::default());
         if !run.scene().detail.zones {
             for column in &mut overview.table.grid.columns {
@@ -46,9 +46,9 @@ impl Narrated for Overview {
             }
         }
         overview.table.highlight(run.highlights());
-        overview.table.results = run.scene().clients.iter().filter_map(ClientResult::of).collect();
+        overview.table.results = run.scene().clients.iter().filter_map(ClientResult::from_client).collect();
         // The scene knows whether the story is about heartbeats.
-        overview.table.waits = Wait::of_scene(run.scene());
+        overview.table.waits = Wait::from_scene(run.scene());
         overview
     }
 }

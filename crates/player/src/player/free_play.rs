@@ -92,7 +92,7 @@ pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context:
         RunMessage::Undo => free_play.undo(None)?,
         RunMessage::Redo => free_play.redo()?,
         RunMessage::Replay if is_website(free_play.session()) => return Ok(Response::Rerun(source::website()?)),
-        RunMessage::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
+        RunMessage::Replay => return Ok(Response::Rerun(Source::from_scenario(Arc::new(Scenario::free_play())))),
     }
     Ok(Response::Nothing)
 }

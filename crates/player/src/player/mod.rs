@@ -346,7 +346,7 @@ impl Player {
                 if self.context.options.is_front {
                     self.context.effects.push(Effect::AddHistoryEntry);
                 }
-                self.open(Opener::new(Source::of(scenario), Purpose::Failure));
+                self.open(Opener::new(Source::from_scenario(scenario), Purpose::Failure));
             }
             SearchMessage::Fix => self.dialog = self.search.resume(true),
             SearchMessage::Resume => self.dialog = self.search.resume(false),

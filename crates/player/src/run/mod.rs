@@ -120,7 +120,7 @@ impl Run {
     }
 
     /// Another run of the story that `other` belongs to. A variation has its title.
-    pub(crate) fn of_story(session: Session, other: &Self) -> Self {
+    pub(crate) fn for_story(session: Session, other: &Self) -> Self {
         let title = session.scenario().tried().map(|tried| tried.title.clone());
         let mut run = Self::new(session).judged_by(other.judge);
         run.shown.comparison.title = title;
@@ -132,7 +132,7 @@ impl Run {
     pub fn without(session: Session, hidden: Hidden) -> Self {
         let narrator = Narrator::new(&session);
         let view = session.view();
-        let scene = Scene::of(&session, &view, Detail::default(), None);
+        let scene = Scene::new(&session, &view, Detail::default(), None);
         let mut run = Self {
             shown: Shown { scene, tallies: Vec::new(), history: None, comparison: Comparison::default() },
             messages: Vec::new(),
@@ -170,7 +170,7 @@ impl Run {
     /// Sets whether the clients' history is shown below the stage.
     #[must_use]
     pub fn with_history(self, is_shown: bool) -> Self {
-        self.judged_by(is_shown.then_some(HistoryPanel::of))
+        self.judged_by(is_shown.then_some(HistoryPanel::new))
     }
 
     /// Sets whether an exercise shows the run in the table.
@@ -189,7 +189,7 @@ impl Run {
     #[must_use]
     pub fn with_plan(mut self, title: Option<&str>, end: &Session) -> Self {
         self.shown.comparison.title = title.map(str::to_owned);
-        self.shown.comparison.planned = Strip::of(end, &end.view());
+        self.shown.comparison.planned = Strip::new(end, &end.view());
         self
     }
 
@@ -367,7 +367,7 @@ impl Run {
         let detail = Detail::for_story(session);
         let coordinator = (detail.coordinator || self.detail.coordinator) && !self.hidden.roles;
         let detail = Detail { coordinator, zones: detail.zones || self.detail.zones, ..detail };
-        let mut scene = Scene::of(session, view, detail, Some(&self.shown.scene));
+        let mut scene = Scene::new(session, view, detail, Some(&self.shown.scene));
         if self.hidden.roles {
             scene.hide_roles();
         }

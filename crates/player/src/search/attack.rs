@@ -155,7 +155,7 @@ impl Attacker for Work {
                 },
             },
             Phase::Repeating(commands) => {
-                let replay = Replay::of(&commands, &self.session);
+                let replay = Replay::new(&commands, &self.session);
                 if !replay.is_complete {
                     return Some(refusal(OTHER_CLUSTER.to_owned()));
                 }
@@ -194,7 +194,7 @@ impl Work {
         let fix = Fix {
             description: remedy.instruction().to_owned(),
             commands: remedy.commands().to_vec(),
-            cost: cost::of_fix(&self.session, remedy.commands()),
+            cost: cost::cost_sentence(&self.session, remedy.commands()),
         };
         let result = if let Some(service) = service {
             format!(
@@ -235,7 +235,7 @@ impl Work {
     fn try_kills(&mut self, servers: &[ServerId]) -> Option<Finding> {
         let kill = |server: &ServerId| TimedCommand { at: Time::ZERO, command: Command::Kill { server: *server } };
         let commands: Vec<TimedCommand> = servers.iter().map(kill).collect();
-        let replay = Replay::of(&commands, &self.session);
+        let replay = Replay::new(&commands, &self.session);
         let files: Vec<String> = replay.losses.iter().map(|loss| short_name(&loss.file)).collect();
         let killed = listed(servers);
         let summary = if files.is_empty() {
@@ -266,7 +266,7 @@ impl Work {
 
     fn conclude(&mut self, result: &SearchResult) -> Finding {
         let view = self.session.view();
-        let mut report = Report::of(result, &view);
+        let mut report = Report::new(result, &view);
         let Some(found) = &result.counterexample else {
             let world = self.session.copy_of_world();
             let grid = Grid::now(&self.session);
@@ -292,7 +292,7 @@ impl Work {
         // The caption says what the backup has.
         let report = Some(Report { summary: Some(in_plain_words(&found.cause, &view)), ..report });
         let commands = commands_of(found, &self.session);
-        let replay = Replay::of(&commands, &self.session);
+        let replay = Replay::new(&commands, &self.session);
         if replay.losses.is_empty() {
             // A loss that the table can't play must still be reported.
             let sentence =

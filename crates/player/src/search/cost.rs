@@ -36,7 +36,7 @@ pub(crate) struct Cost {
 }
 
 impl Cost {
-    pub(crate) fn of(session: &Session) -> Self {
+    pub(crate) fn from_session(session: &Session) -> Self {
         let mut world = session.copy_of_world();
         world.silence_clients();
         let mut rows = world.ledger().rows;
@@ -69,7 +69,7 @@ impl Cost {
 }
 
 /// What the commands of a fix cost, as a sentence. It is empty if nothing that is measured gets worse.
-pub(super) fn of_fix(before: &Session, commands: &[Command]) -> String {
+pub(super) fn cost_sentence(before: &Session, commands: &[Command]) -> String {
     let mut after = before.clone();
     if commands.iter().any(|command| after.apply(command.clone()).is_err()) {
         return String::new();
@@ -143,9 +143,9 @@ mod tests {
             session.advance(session.now() + SETTLING);
             session.apply(fault).unwrap();
             session.advance(session.now() + SETTLING);
-            let cost = of_fix(&session, &[repair]);
+            let cost = cost_sentence(&session, &[repair]);
             assert!(!cost.contains("server"), "{cost}");
-            let cost = of_fix(&session, &[Command::AddServer { zone: None }]);
+            let cost = cost_sentence(&session, &[Command::AddServer { zone: None }]);
             assert!(cost.starts_with("It costs 1 more server"), "{cost}");
         }
     }

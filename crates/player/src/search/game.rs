@@ -161,7 +161,7 @@ impl Game {
         if self.place != Place::Exercise {
             let change = self.change.take().or_else(|| self.rounds.pop().map(|round| round.change));
             let fresh = (!self.form.is_from_now).then(|| Session::new(self.session.scenario(), self.session.seed()));
-            let cost = Cost::of(fresh.as_ref().unwrap_or(&self.session));
+            let cost = Cost::from_session(fresh.as_ref().unwrap_or(&self.session));
             self.rounds.push(Round { change: change.unwrap_or_default(), cost, result: String::new() });
         }
         let is_audited = self.audited.as_ref().is_some_and(|audited| audited.report.is_complete);
@@ -234,7 +234,7 @@ impl Game {
         let tested = self.remedy.as_ref().filter(|found| found.remedy.is_some());
         Some(Report {
             confirmation: tested.map(|found| found.sentence.clone()),
-            ..Report::of(result, &self.session.view())
+            ..Report::new(result, &self.session.view())
         })
     }
 
@@ -273,7 +273,7 @@ impl Game {
         self.session = session;
         self.start();
         let Some(fix) = &mut self.applied else { return };
-        fix.runs = rerun::of(&fix.failure, &fix.remedy);
+        fix.runs = rerun::before_and_after(&fix.failure, &fix.remedy);
         let instruction = fix.remedy.instruction().to_owned();
         let is_loss_gone = fix.runs.as_ref().is_some_and(|runs| runs.is_loss_gone);
         let outcome = if is_loss_gone { "The same faults now lose no acknowledged write." } else { "" };

@@ -64,7 +64,7 @@ pub(super) struct Replay {
 }
 
 impl Replay {
-    pub(super) fn of(commands: &[TimedCommand], real: &Session) -> Self {
+    pub(super) fn new(commands: &[TimedCommand], real: &Session) -> Self {
         let grid = Grid::now(real);
         let mut session = real.clone();
         let mut replay = Self { steps: Vec::new(), losses: Vec::new(), failed_calls: 0, is_complete: true };

@@ -22,7 +22,7 @@ pub(crate) struct Report {
 }
 
 impl Report {
-    pub(crate) fn of(result: &SearchResult, view: &View) -> Self {
+    pub(crate) fn new(result: &SearchResult, view: &View) -> Self {
         let found = result.counterexample.as_ref();
         let adds_to_verdict = found.is_none() && result.sentence != verdict::sentence(result);
         Self {

@@ -31,7 +31,7 @@ pub struct BeforeAndAfter {
 }
 
 /// None if the fixed run can't be written as a scenario.
-pub(super) fn of(found: &Counterexample, remedy: &SearchRemedy) -> Option<BeforeAndAfter> {
+pub(super) fn before_and_after(found: &Counterexample, remedy: &SearchRemedy) -> Option<BeforeAndAfter> {
     let mut fixed = with_settings(&found.scenario, &overrides(remedy)?).ok()?;
     fixed.plan = remedy.translate(&fixed.plan);
     let fixed = Arc::new(fixed);

@@ -49,7 +49,7 @@ impl Audited {
         findings
     }
 
-    pub(crate) fn of_clients(&self) -> Vec<&Finding> {
+    pub(crate) fn client_findings(&self) -> Vec<&Finding> {
         self.report.findings.iter().filter(|finding| finding.only_blocks_a_client()).collect()
     }
 

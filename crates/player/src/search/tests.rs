@@ -47,7 +47,7 @@ fn survived(game: &Game) -> Arc<Scenario> {
 /// The captions of a story. Each step must keep the front page's picture and the visitor's file.
 fn captions(scenario: &Arc<Scenario>) -> Vec<String> {
     let mut run = Run::new(Session::new(scenario, scenario.seed));
-    let mut story = Walkthrough::of(run.session()).unwrap().unwrap().of_search("It begins.");
+    let mut story = Walkthrough::from_session(run.session()).unwrap().unwrap().with_search_opening("It begins.");
     let caption = |index| {
         story.go_to(&mut run, index, false);
         let text = story.caption().unwrap().text();
@@ -170,13 +170,13 @@ fn too_few_faults_for_a_possible_loss_give_no_reassurance() {
 fn a_design_that_waits_for_more_servers_refuses_writes_sooner() {
     let refusal = |least: &str| {
         let scenario = Scenario::by_slug("updates-and-acks").unwrap().set("protocol.min_in_sync", least).unwrap();
-        Cost::of(&Session::new(&Arc::new(scenario), 61)).refusal
+        Cost::from_session(&Session::new(&Arc::new(scenario), 61)).refusal
     };
     assert_eq!(["1", "2", "3"].map(refusal), ["with 3 servers down", "with 2 servers down", "with 1 server down"]);
     // Here a write needs one server, but its client may have to ask another one than before.
     for (slug, expected) in [("quorum-stale-read", "with 3 servers down"), ("sites-lost-update", "with 2 servers down")]
     {
-        assert_eq!(Cost::of(&Session::new(Scenario::by_slug(slug).unwrap(), 61)).refusal, expected, "{slug}");
+        assert_eq!(Cost::from_session(&Session::new(Scenario::by_slug(slug).unwrap(), 61)).refusal, expected, "{slug}");
     }
 }
 

@@ -21,7 +21,7 @@ use super::write_names::{WriteNames, quoted};
 pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
     let given = session.commands().get(..session.given())?;
     let since = given.last()?.at;
-    let focus = Focus::of(session);
+    let focus = Focus::from_session(session);
     let is_shown = |event: &Event| focus.is_none_or(|focus| !focus.excludes(&event.kind));
     let events: Vec<Event> = session.events().iter().filter(|event| event.at >= since && is_shown(event)).collect();
     let mut caption = Caption::empty(Topic::Summary);

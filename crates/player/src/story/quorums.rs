@@ -22,8 +22,8 @@ struct Sizes {
 /// Claims N, W and R, and returns them; none for a file that has no quorums.
 fn claim_sizes(caption: &mut Caption, protocol: Description, own: OperationOptions) -> Option<Sizes> {
     let (members, Quorums { read, write, .. }) = protocol.servers().zip(protocol.quorums())?;
-    let write = own.write_quorum.map_or(write, |size| size.of(members));
-    let read = own.read_quorum.map_or(read, |size| size.of(members));
+    let write = own.write_quorum.map_or(write, |size| size.server_count(members));
+    let read = own.read_quorum.map_or(read, |size| size.server_count(members));
     caption.claim(StoryClaim::Members(members));
     caption.claim(StoryClaim::QuorumSize { is_write: true, count: write });
     caption.claim(StoryClaim::QuorumSize { is_write: false, count: read });

@@ -20,12 +20,12 @@ use crate::action::is_service;
 
 /// The caption for a beat of a run that is now as `view` shows it.
 pub(crate) fn caption(beat: &Beat, session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
-    let focus = Focus::of(session);
+    let focus = Focus::from_session(session);
     let view = &*focus::focused(view, focus);
     let group = focus::consensus_view(session, focus);
     let protocol = session.description();
     let mut caption = Caption { topic: beat.topic(), parts: Vec::new(), claims: Vec::new() };
-    let vocabulary = Vocabulary::of(protocol);
+    let vocabulary = Vocabulary::from_protocol(protocol);
     let is_written = match vocabulary {
         Vocabulary::Shards => shards::write(&mut caption, beat, session, view),
         Vocabulary::Sites => sites::write(&mut caption, beat, session, view),

@@ -14,7 +14,7 @@ pub(super) enum Vocabulary {
 }
 
 impl Vocabulary {
-    pub fn of(protocol: Description) -> Self {
+    pub fn from_protocol(protocol: Description) -> Self {
         if protocol.splits_files() {
             Self::Shards
         } else if protocol.has(Property::AnswersLocally) {

@@ -15,13 +15,13 @@ fn scenario(slug: &str, variation: Option<usize>) -> Scenario {
 }
 
 fn watched(scenario: Scenario) -> Visit {
-    let mut visit = Visit::of(&Arc::new(scenario));
+    let mut visit = Visit::from_scenario(&Arc::new(scenario));
     visit.watch_to_the_end();
     visit
 }
 
 fn with_six_shards() -> Visit {
-    let mut visit = Visit::of(&Arc::new(settings::emptied(&scenario("erasure-any-two", None)).unwrap()));
+    let mut visit = Visit::from_scenario(&Arc::new(settings::emptied(&scenario("erasure-any-two", None)).unwrap()));
     visit.act(Action::Store("photo.svg".to_owned(), Content::new(&[7; 600])));
     visit.watch_to_the_end();
     visit
@@ -46,9 +46,9 @@ fn a_rejection_is_called_fencing_only_if_fencing_is_on() {
 #[test]
 fn no_variation_opens_with_the_story_of_the_original() {
     for original in Scenario::all() {
-        let story = Visit::of(original).run.caption().text();
+        let story = Visit::from_scenario(original).run.caption().text();
         for (number, tried) in (1..).zip(&original.tries) {
-            let opening = Visit::of(&Arc::new(scenario(&original.slug, Some(number)))).run.caption().text();
+            let opening = Visit::from_scenario(&Arc::new(scenario(&original.slug, Some(number)))).run.caption().text();
             assert!(opening != story && opening.chars().count() <= 170, "{}: {opening}", original.slug);
             assert!(opening.contains(&tried.title) && opening.ends_with(['.', '?']), "{}: {opening}", original.slug);
         }

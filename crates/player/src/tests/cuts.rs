@@ -26,7 +26,7 @@ fn cluster(settings: &str) -> Session {
 #[track_caller]
 fn assert_cut(session: &Session, expected: &[[NodeId; 2]]) {
     let expected: BTreeSet<_> = expected.iter().map(|[one, other]| lane(*one, *other)).collect();
-    assert_eq!(Overview::of(session).table.grid.cut_lanes, expected);
+    assert_eq!(Overview::from_session(session).table.grid.cut_lanes, expected);
 }
 
 #[test]
@@ -51,9 +51,9 @@ fn a_primary_that_is_cut_off_keeps_a_cut_lane_through_its_failover() {
     assert_cut(&session, &[[CLIENT, S1], [S1, S2], [S1, S3]]);
     for _ in 0..100 {
         session.advance(session.now() + Span::from_millis(10));
-        assert!(Overview::of(&session).table.grid.cut_lanes.contains(&lane(S1, S2)), "{:?}", session.now());
+        assert!(Overview::from_session(&session).table.grid.cut_lanes.contains(&lane(S1, S2)), "{:?}", session.now());
     }
-    assert_eq!(Overview::of(&session).table.grid.rows[0].primary, Some(ServerId(2)));
+    assert_eq!(Overview::from_session(&session).table.grid.rows[0].primary, Some(ServerId(2)));
 }
 
 #[test]
@@ -77,5 +77,8 @@ fn an_instance_without_a_copy_has_a_lane_to_the_one_that_it_reads() {
                 [[services]]\nname = 'website'\nreads = 'a.txt'\ninstances = 1\nservers = ['S3']\ntraffic = 30";
     let mut session = Session::new(&Arc::new(Scenario::parse("mine.toml", text).unwrap()), 61);
     session.advance(session.now() + Span::from_millis(500));
-    assert_eq!(Overview::of(&session).table.grid.lanes_of_services(), [lane(CLIENT, S3), lane(S1, S3)].into());
+    assert_eq!(
+        Overview::from_session(&session).table.grid.lanes_of_services(),
+        [lane(CLIENT, S3), lane(S1, S3)].into()
+    );
 }

@@ -55,7 +55,8 @@ pub(super) fn captions(session: &Session) -> Vec<String> {
 /// Runs the exported text as the command line does, and compares it with the session.
 fn round_trip(session: &Session) -> Export {
     let name = format!("{} {:?}, seed {}", session.scenario().slug, session.scenario().overrides, session.seed());
-    let export = export(session, &Draft::of(session.scenario())).unwrap_or_else(|error| panic!("{name}: {error}"));
+    let export =
+        export(session, &Draft::from_scenario(session.scenario())).unwrap_or_else(|error| panic!("{name}: {error}"));
     let text = &export.session.scenario().source;
     let mut reopened = open(text);
     reopened.advance(reopened.start() + reopened.scenario().until);
@@ -174,14 +175,14 @@ fn texts_are_kept_and_a_picture_is_named() {
 #[test]
 fn a_scenario_keeps_any_seed() {
     let session = Session::new(open("version = 2").scenario(), u64::MAX);
-    let exported = export(&session, &Draft::of(session.scenario())).unwrap();
+    let exported = export(&session, &Draft::from_scenario(session.scenario())).unwrap();
     assert_eq!(exported.session.scenario().seed, u64::MAX);
 }
 
 #[test]
 fn a_run_that_no_scenario_can_hold_is_refused() {
     let mut session = open("version = 2");
-    let draft = Draft::of(session.scenario());
+    let draft = Draft::from_scenario(session.scenario());
     for _ in 0..=PLAN_LIMIT {
         session.apply(write("a.txt", b"a")).unwrap();
     }
@@ -192,7 +193,7 @@ fn a_run_that_no_scenario_can_hold_is_refused() {
 fn a_demo_reopens_for_editing_and_keeps_what_has_not_been_played() {
     let hostile = "</script> \"x\" \\ \n[[at]] 2 *** 3 ** 4";
     let mut session = free_play();
-    let mut draft = Draft::of(session.scenario());
+    let mut draft = Draft::from_scenario(session.scenario());
     wait(&mut session, 100);
     session.apply(KILL).unwrap();
     draft.add(&session, "S1 **dies**.\u{202e}");
@@ -203,7 +204,7 @@ fn a_demo_reopens_for_editing_and_keeps_what_has_not_been_played() {
     let reopened = Session::from_link(&first.to_link()).unwrap();
     assert_eq!(captions(&reopened), [hostile, "S1 dies."]);
 
-    let mut draft = Draft::of(reopened.scenario());
+    let mut draft = Draft::from_scenario(reopened.scenario());
     assert!(export(&reopened, &draft).unwrap().is_original);
     draft.steps[1].text = draft.steps[1].text.replace("dies", "fails");
     let second = export(&reopened, &draft).unwrap().session;
@@ -214,7 +215,7 @@ fn a_demo_reopens_for_editing_and_keeps_what_has_not_been_played() {
 #[test]
 fn a_caption_is_left_out_once_the_run_before_it_has_changed() {
     let mut session = free_play();
-    let mut draft = Draft::of(session.scenario());
+    let mut draft = Draft::from_scenario(session.scenario());
     draft.add(&session, "Before.");
     wait(&mut session, 100);
     let undone = session.clone();
@@ -222,10 +223,10 @@ fn a_caption_is_left_out_once_the_run_before_it_has_changed() {
     draft.add(&session, "After.");
     assert_eq!(captions(&export(&undone, &draft).unwrap().session), ["Before."]);
     let redesigned = Session::new(&Arc::new(session.scenario().set("protocol.acks", "none").unwrap()), 61);
-    assert_eq!(draft.steps[0].problem(&Fingerprints::of(&redesigned)), Some(StepProblem::RunChanged));
+    assert_eq!(draft.steps[0].problem(&Fingerprints::from_session(&redesigned)), Some(StepProblem::RunChanged));
     let earlier = Session::from_link(draft.link.as_ref().unwrap()).unwrap();
     assert_eq!(captions(&export(&earlier, &draft).unwrap().session), ["Before.", "After."]);
-    draft.steps[1].confirm(&Fingerprints::of(&undone));
+    draft.steps[1].confirm(&Fingerprints::from_session(&undone));
     assert_eq!(captions(&export(&undone, &draft).unwrap().session), ["Before.", "After."]);
 }
 
@@ -235,7 +236,7 @@ fn a_written_story_keeps_its_moments_and_highlights_and_names_what_it_loses() {
         "version = 2\nat = [{ time = '1 s', kill = 'S1' }]\n\
          step = [{ text = 'a', event = 'new primary', highlight = ['S2', 'C1', 'coordinator'] }]",
     );
-    let mut draft = Draft::of(session.scenario());
+    let mut draft = Draft::from_scenario(session.scenario());
     draft.steps[0].text.push('b');
     let export = export(&session, &draft).unwrap();
     assert_eq!(export.session.check_steps()[0].at, session.check_steps()[0].at);
@@ -286,7 +287,7 @@ fn a_demo_shows_the_backup_only_once_its_author_has_made_it() {
     session.apply(backup::snapshot(&session)).unwrap();
     wait(&mut session, 100);
     let mut demo = open(&round_trip(&session).session.scenario().source);
-    let has_backup = |demo: &Session| Overview::of(demo).table.backup_age.is_some();
+    let has_backup = |demo: &Session| Overview::from_session(demo).table.backup_age.is_some();
     wait(&mut demo, 900);
     assert!(!has_backup(&demo));
     wait(&mut demo, 200);

@@ -27,7 +27,7 @@ const ACTIONS: [&str; 13] = [
 /// The hint of a settled session, if it is wrong.
 fn mistake(session: &Session) -> Option<String> {
     let view = session.view();
-    let Hint { text, button } = hint(session, &view, &Verdicts::of(session, &view));
+    let Hint { text, button } = hint(session, &view, &Verdicts::new(session, &view));
     let is_whole = view.servers.iter().all(|server| server.status == ServerStatus::Up);
     let is_right = match button {
         Some((_, command)) => {

@@ -49,13 +49,13 @@ struct Visit {
 }
 
 impl Visit {
-    fn of(scenario: &Arc<Scenario>) -> Self {
+    fn from_scenario(scenario: &Arc<Scenario>) -> Self {
         let run = Run::new(Session::new(scenario, scenario.seed));
         Self { captions: vec![(0.0, run.caption().text())], run, seconds: 0.0 }
     }
 
     fn new(slug: &str) -> Self {
-        Self::of(Scenario::by_slug(slug).expect("a built-in scenario"))
+        Self::from_scenario(Scenario::by_slug(slug).expect("a built-in scenario"))
     }
 
     fn note(&mut self) {
@@ -165,7 +165,7 @@ fn killing_everything_ends_with_the_loss_and_a_way_to_start_over() {
 #[ignore = "slow"]
 fn every_example_ends_and_each_of_its_captions_stays_long_enough_to_be_read() {
     for scenario in Scenario::all() {
-        let mut visit = Visit::of(scenario);
+        let mut visit = Visit::from_scenario(scenario);
         let mut topic = visit.run.caption().topic;
         let mut since = 0.0;
         while !visit.run.is_over() {
@@ -202,7 +202,7 @@ fn each_real_incident_ends_with_its_loss() {
 #[test]
 fn a_variation_ends_with_its_answer() {
     let scenario = Scenario::by_slug("split-brain").unwrap().varied(Some(1)).unwrap();
-    let mut visit = Visit::of(&Arc::new(scenario.clone()));
+    let mut visit = Visit::from_scenario(&Arc::new(scenario.clone()));
     visit.watch_to_the_end();
     assert_eq!(visit.run.caption().text(), scenario.tries[0].answer);
 }

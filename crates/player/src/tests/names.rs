@@ -15,7 +15,7 @@ fn captions_and_labels_have_no_ids() {
     let mut texts = Vec::new();
     let is_small = |scenario: &&Arc<Scenario>| scenario.settings.servers.len() <= 9 && scenario.names().is_empty();
     for scenario in Scenario::all().iter().filter(is_small) {
-        let mut visit = Visit::of(&naming::named(&scenario.slug));
+        let mut visit = Visit::from_scenario(&naming::named(&scenario.slug));
         visit.watch_to_the_end();
         let scene = visit.run.scene();
         assert!(!scene.zones.is_empty(), "named zones are drawn");

@@ -41,7 +41,7 @@ fn six_servers(protocol: &str) -> Session {
 }
 
 fn roles(session: &Session) -> Vec<&'static str> {
-    let grid = Overview::of(session).table.grid;
+    let grid = Overview::from_session(session).table.grid;
     grid.columns.iter().map(|column| grid.role(column)).collect()
 }
 
@@ -53,7 +53,7 @@ fn every_copy_of_every_file_is_shown_under_every_protocol() {
         let mut session = six_servers(protocol);
         for command in [Command::Kill { server }, Command::Restart { server }, Command::AddServer { zone: None }] {
             give(&mut session, command);
-            let grid = Overview::of(&session).table.grid;
+            let grid = Overview::from_session(&session).table.grid;
             for file in FILES {
                 let row = grid.row(file).unwrap();
                 assert!(row.holders.len() >= 2, "{protocol}: {row:?}");
@@ -79,7 +79,7 @@ fn the_roles_are_the_protocols_own() {
 #[test]
 fn shards_are_named_and_too_few_of_them_are_a_lost_file() {
     let mut session = six_servers("erasure");
-    let grid = Overview::of(&session).table.grid;
+    let grid = Overview::from_session(&session).table.grid;
     let mut labels: Vec<String> = grid.rows[0].cells.iter().filter_map(|cell| cell.label.clone()).collect();
     labels.sort();
     assert_eq!(labels, ["data 1", "data 2", "data 3", "data 4", "parity 1", "parity 2"]);
@@ -87,7 +87,7 @@ fn shards_are_named_and_too_few_of_them_are_a_lost_file() {
     for number in 1..=3 {
         give(&mut session, Command::Kill { server: ServerId(number) });
     }
-    let overview = Overview::of(&session);
+    let overview = Overview::from_session(&session);
     assert!(overview.table.grid.files().all(|row| row.status == Status::Lost));
     assert_eq!(overview.caption.text(), "3 files are lost. S3 is gone, and so is its disk.");
 }
@@ -99,14 +99,14 @@ fn a_copy_that_readers_cannot_see_yet_says_so() {
     session.apply(Command::Write { file: FILES[0].to_owned(), content, placement: Placement::EveryServer }).unwrap();
     for (wait, expected) in [(200, Some(Flaw::NotApplied)), (800, None)] {
         session.advance(session.now() + Span::from_millis(wait));
-        let cell = &Overview::of(&session).table.grid.rows[0].cells[2];
+        let cell = &Overview::from_session(&session).table.grid.rows[0].cells[2];
         assert_eq!(cell.state, CellState::Copy { content: Content::new(b"New"), flaw: expected });
     }
 }
 
 #[test]
 fn a_copy_that_a_power_cut_would_lose_says_so() {
-    let grid = Overview::of(&with_files("system.name = 'redis'")).table.grid;
+    let grid = Overview::from_session(&with_files("system.name = 'redis'")).table.grid;
     for cell in &grid.rows[0].cells {
         assert!(matches!(cell.state, CellState::Copy { flaw: Some(Flaw::InMemory), .. }), "{cell:?}");
     }
@@ -119,10 +119,10 @@ fn after_the_loss_of_a_primary_the_advice_is_never_to_restart_it_empty() {
         give(&mut session, Command::Kill { server: ServerId(1) });
         session
     };
-    assert_eq!(Overview::of(&after_kill("redis")).table.advice.offer, None);
+    assert_eq!(Overview::from_session(&after_kill("redis")).table.advice.offer, None);
     let mut session = after_kill("postgresql");
     let promotion = Command::Promote { server: ServerId(2) };
-    assert_eq!(Overview::of(&session).table.advice.offer.unwrap().step, Step::Give(promotion.clone()));
+    assert_eq!(Overview::from_session(&session).table.advice.offer.unwrap().step, Step::Give(promotion.clone()));
     give(&mut session, promotion);
     session.advance(session.now() + Span::from_millis(4_000));
     assert_eq!(roles(&session), ["killed", "primary", "standby"]);
@@ -158,7 +158,7 @@ fn different_primaries_have_their_badges_in_the_cells() {
     assert_eq!(roles(&session), ["primary", "replica", "replica"]);
     give(&mut session, Command::Kill { server: ServerId(1) });
     assert_eq!(roles(&session), ["killed", "running", "running"]);
-    let overview = Overview::of(&session);
+    let overview = Overview::from_session(&session);
     assert!(overview.table.grid.has_roles_in_cells());
     assert!(overview.caption.text().contains("S2 and S3 took over different files."));
 }
@@ -170,7 +170,7 @@ fn a_chain_of_one_file_has_its_tail() {
 
 #[test]
 fn the_data_shards_spell_the_file() {
-    let grid = Overview::of(&six_servers("erasure")).table.grid;
+    let grid = Overview::from_session(&six_servers("erasure")).table.grid;
     let mut cells = grid.rows[0].cells.clone();
     cells.sort_by_key(|cell| cell.label.clone());
     assert_eq!(cells.into_iter().filter_map(|cell| cell.text).collect::<String>(), "Hello");
@@ -182,7 +182,7 @@ fn under_every_protocol_a_backup_is_older_until_the_offered_restore() {
         let Ok(BackupDecision::BackUp(mut session)) = decide(BackupTask::BackUp, &six_servers(protocol)) else {
             panic!("{protocol}: there is no backup");
         };
-        let is_older = |session: &Session| Overview::of(session).table.grid.rows[0].is_backup_older;
+        let is_older = |session: &Session| Overview::from_session(session).table.grid.rows[0].is_backup_older;
         let snapshot = backup::snapshot(&session);
         give(&mut session, snapshot);
         assert!(!is_older(&session), "{protocol}");
@@ -190,7 +190,7 @@ fn under_every_protocol_a_backup_is_older_until_the_offered_restore() {
         assert!(is_older(&session), "{protocol}");
         give(&mut session, Command::Delete { file: FILES[0].to_owned() });
         assert!(is_older(&session), "{protocol}");
-        assert_eq!(Overview::of(&session).table.advice.offer.unwrap().label, "Restore a.txt", "{protocol}");
+        assert_eq!(Overview::from_session(&session).table.advice.offer.unwrap().label, "Restore a.txt", "{protocol}");
         give(&mut session, Command::RestoreFile { file: FILES[0].to_owned(), backup: None, to: None });
         assert!(!is_older(&session), "{protocol}");
     }
@@ -213,7 +213,7 @@ fn under_every_protocol_the_advice_leads_from_the_loss_of_all_servers_to_a_finis
             }
             let mut followed = Vec::new();
             while session.world().recoveries().iter().all(|recovery| recovery.finished.is_none()) {
-                let Table { advice, grid, .. } = Overview::of(&session).table;
+                let Table { advice, grid, .. } = Overview::from_session(&session).table;
                 followed.push(advice.text);
                 assert!(followed.len() <= 12, "{protocol}: {followed:#?}");
                 match advice.offer.map(|offer| offer.step) {
@@ -235,24 +235,24 @@ fn a_backup_that_is_made_before_the_clock_moves_can_be_restored() {
     let Ok(BackupDecision::BackUp(mut session)) = decide(BackupTask::BackUp, &paused) else {
         panic!("there is no backup");
     };
-    assert_eq!(Overview::of(&session).table.grid.backup_time, None);
+    assert_eq!(Overview::from_session(&session).table.grid.backup_time, None);
     let snapshot = backup::snapshot(&session);
     session.apply(snapshot).unwrap();
-    assert_eq!(Overview::of(&session).table.grid.backup_time, Some(Span::ZERO));
+    assert_eq!(Overview::from_session(&session).table.grid.backup_time, Some(Span::ZERO));
     give(&mut session, Command::Kill { server: ServerId(1) });
     give(&mut session, Command::AddServer { zone: None });
-    assert_eq!(Overview::of(&session).table.advice.offer.unwrap().label, "Restore draft.txt");
+    assert_eq!(Overview::from_session(&session).table.advice.offer.unwrap().label, "Restore draft.txt");
 }
 
 #[test]
 fn each_step_of_a_story_in_the_table_highlights_something() {
     for slug in TABLE_STORIES {
         let session = Session::new(Scenario::by_slug(slug).unwrap(), 61);
-        let Some(mut steps) = crate::walkthrough::Walkthrough::of(&session).unwrap() else { continue };
+        let Some(mut steps) = crate::walkthrough::Walkthrough::from_session(&session).unwrap() else { continue };
         let mut run = Run::new(session);
         for index in 0..steps.steps().len() {
             steps.go_to(&mut run, index, false);
-            let grid = Overview::of_story(&run).table.grid;
+            let grid = Overview::for_story(&run).table.grid;
             let has_cell = grid.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_highlighted);
             assert!(has_cell || grid.columns.iter().any(|column| column.is_highlighted), "{slug}, step {index}");
         }
@@ -263,10 +263,10 @@ fn each_step_of_a_story_in_the_table_highlights_something() {
 fn a_corrupt_copy_shows_its_failed_checksum_once_the_server_has_checked_it() {
     for (slug, found_at, server) in [("scrub", 1, 1), ("rot-caught", 2, 0)] {
         let mut run = Run::new(Session::new(Scenario::by_slug(slug).unwrap(), 61));
-        let mut steps = crate::walkthrough::Walkthrough::of(run.session()).unwrap().unwrap();
+        let mut steps = crate::walkthrough::Walkthrough::from_session(run.session()).unwrap().unwrap();
         for (index, expected) in [(found_at - 1, Flaw::Corrupt), (found_at, Flaw::FailedChecksum)] {
             steps.go_to(&mut run, index, false);
-            let row = &Overview::of_story(&run).table.grid.rows[0];
+            let row = &Overview::for_story(&run).table.grid.rows[0];
             assert!(
                 matches!(row.cells[server].state, CellState::Copy { flaw, .. } if flaw == Some(expected)),
                 "{slug}"
@@ -279,14 +279,17 @@ fn a_corrupt_copy_shows_its_failed_checksum_once_the_server_has_checked_it() {
 #[test]
 fn a_website_beside_a_workload_is_marked_and_is_down_once_it_is_cut_off() {
     let mut session = Session::new(Scenario::by_slug("at-work").unwrap(), 61);
-    let add = Overview::of(&session).table.grid.new_website().unwrap();
+    let add = Overview::from_session(&session).table.grid.new_website().unwrap();
     give(&mut session, add);
-    let overview = Overview::of(&session);
+    let overview = Overview::from_session(&session);
     let server = overview.table.grid.services[0].servers(replicarium_table::grid::service::InstanceState::Active)[0];
     assert!(overview.table.monitor.unwrap().mark(server).is_some());
     session.apply(Command::Partition { side: vec![server.into()], direction: Direction::Both }).unwrap();
     assert!(
-        Overview::of(&session).caption.text().contains(&format!("down for its visitors, who can't reach {server}."))
+        Overview::from_session(&session)
+            .caption
+            .text()
+            .contains(&format!("down for its visitors, who can't reach {server}."))
     );
 }
 
@@ -294,7 +297,7 @@ fn a_website_beside_a_workload_is_marked_and_is_down_once_it_is_cut_off() {
 fn the_wanted_number_of_copies_stays_during_a_repair() {
     let text = "version = 2\ncluster.servers = 3\nfiles = [{ name = 'a.txt', text = 'Hello', copies = 2 }]";
     let mut session = Session::new(&Arc::new(Scenario::parse("mine.toml", text).unwrap()), 61);
-    let row = |session: &Session| Overview::of(session).table.grid.rows[0].clone();
+    let row = |session: &Session| Overview::from_session(session).table.grid.rows[0].clone();
     let server = row(&session).holders[0];
     session.apply(Command::Kill { server }).unwrap();
     let mut fewest_placed = 2;
@@ -322,7 +325,7 @@ fn a_planned_kill_leaves_a_trace_only_of_the_files_that_the_server_had() {
         ]"#,
     );
     session.advance(session.now() + Span::from_millis(2_500));
-    let grid = Overview::of(&session).table.grid;
+    let grid = Overview::from_session(&session).table.grid;
     let on_third = |name| grid.row(name).unwrap().cells[2].state.clone();
     assert_eq!([on_third("early.txt"), on_third("late.txt")], [CellState::Gone, CellState::Empty]);
 }
@@ -331,9 +334,9 @@ fn a_planned_kill_leaves_a_trace_only_of_the_files_that_the_server_had() {
 fn a_destroyed_backup_keeps_its_column() {
     let text = "version = 2\nfiles = [{ name = 'a.txt', text = 'a' }]\nbackups = [{ name = 'vault', server = 'S2' }]";
     let mut session = Session::new(&Arc::new(Scenario::parse("a.toml", text).unwrap()), 1);
-    let before = Overview::of(&session).table;
+    let before = Overview::from_session(&session).table;
     session.apply(Command::Kill { server: ServerId(2) }).unwrap();
-    let after = Overview::of(&session).table;
+    let after = Overview::from_session(&session).table;
     assert_eq!((before.backup_age, after.backup_age), (Some(0), None));
     assert!(after.grid.backup_place.is_some());
     assert_eq!(after.grid.backup_place, before.grid.backup_place);

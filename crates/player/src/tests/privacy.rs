@@ -68,7 +68,7 @@ fn a_link_has_typed_texts_but_no_file_from_the_disk_and_no_deleted_one() {
 fn a_demo_withholds_the_file_from_its_plan_its_outcome_its_captions_and_its_undone_runs() {
     let mut session = free_play();
     wait(&mut session, 1_000);
-    let mut draft = Draft::of(session.scenario());
+    let mut draft = Draft::from_scenario(session.scenario());
     let before = session.clone();
     act(&mut session, dropped("letter.txt", "An undone sécret"));
     draft.add(&session, "The client reads “An undone sécret”.");

@@ -27,7 +27,7 @@ fn chosen(scenario: &Scenario, text: &str) -> Scenario {
 }
 
 fn watched(scenario: Scenario) -> Visit {
-    let mut visit = Visit::of(&Arc::new(scenario));
+    let mut visit = Visit::from_scenario(&Arc::new(scenario));
     visit.watch_to_the_end();
     visit
 }
@@ -118,7 +118,7 @@ fn an_own_file_survives_any_two_kills_and_no_third() {
     let content = Content::new(&(0..5_001_u32).map(|at| (at * at).to_le_bytes()[1]).collect::<Vec<_>>());
     let scenario = Arc::new(settings::emptied(built_in("erasure-any-two")).unwrap());
     for (first, second) in (1..=6).flat_map(|first| (first + 1..=6).map(move |second| (first, second))) {
-        let mut visit = Visit::of(&scenario);
+        let mut visit = Visit::from_scenario(&scenario);
         visit.act(Action::Store("me.png".to_owned(), content.clone()));
         assert_eq!(*reading(&visit), Reading::BeingWritten);
         visit.run.seek_share(1.0);

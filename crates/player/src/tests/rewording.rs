@@ -58,7 +58,7 @@ fn reworded(source: &str) -> String {
 fn in_other_release(scenario: &Scenario) -> (Arc<Scenario>, Identity) {
     let other = Scenario::parse_with(&scenario.file_name(), &reworded(&scenario.source), &scenario.overrides).unwrap();
     assert_ne!(other.title, scenario.title);
-    let identity = Identity { name: Identity::of(scenario).name, ..Identity::of(&other) };
+    let identity = Identity { name: Identity::from_scenario(scenario).name, ..Identity::from_scenario(&other) };
     (Arc::new(other), identity)
 }
 
@@ -83,7 +83,7 @@ fn captions_follow_a_saved_run_of_each_reworded_scenario() {
         // A saved run has only the name of a built-in scenario, so it opens with today's words.
         let run = reopened(&killed(scenario));
         assert!(Arc::ptr_eq(run.scenario(), scenario), "{}", scenario.slug);
-        assert_eq!(captions(&library, &run, &Identity::of(scenario)), [scenario.slug.as_str()]);
+        assert_eq!(captions(&library, &run, &Identity::from_scenario(scenario)), [scenario.slug.as_str()]);
     }
 }
 
@@ -94,14 +94,19 @@ fn a_run_with_changed_settings_keeps_its_old_words_and_its_captions() {
         let (first, first_identity) = in_other_release(&changed);
         let source = format!("# A later release.\n{}", first.source);
         let second = Arc::new(Scenario::parse_with(&first.file_name(), &source, &first.overrides).unwrap());
-        let second_identity = Identity { name: first_identity.name.clone(), ..Identity::of(&second) };
+        let second_identity = Identity { name: first_identity.name.clone(), ..Identity::from_scenario(&second) };
         let mut library = Library::default();
         add_caption(&mut library, &killed(&first), &first_identity, "First");
         add_caption(&mut library, &killed(&second), &second_identity, "Second");
         for saved in [first, second, changed] {
             let run = reopened(&killed(&saved));
             assert_eq!(*run.scenario(), saved);
-            assert_eq!(captions(&library, &run, &Identity::of(&saved)), ["First", "Second"], "{}", scenario.slug);
+            assert_eq!(
+                captions(&library, &run, &Identity::from_scenario(&saved)),
+                ["First", "Second"],
+                "{}",
+                scenario.slug
+            );
         }
     }
 }
@@ -113,9 +118,10 @@ fn the_captions_in_a_released_browser_survive_a_rewording() {
     let mut shown = Vec::new();
     for text in library.0.values() {
         let link = draft::Draft::from_json(text).unwrap().link.unwrap();
-        let run = finish(Opening::of_link(&link).unwrap()).unwrap();
+        let run = finish(Opening::from_link(&link).unwrap()).unwrap();
         let is_built_in = run.scenario().is_built_in();
-        let identity = if is_built_in { in_other_release(run.scenario()).1 } else { Identity::of(run.scenario()) };
+        let identity =
+            if is_built_in { in_other_release(run.scenario()).1 } else { Identity::from_scenario(run.scenario()) };
         shown.extend(captions(&library, &run, &identity));
     }
     assert_eq!(shown, ["Three servers have my file.", "Five servers have the order.", "A fourth server has joined."]);
@@ -138,7 +144,7 @@ fn drafts_answers_and_streaks_survive_a_rewording_of_each_exercise() {
         let before = exercise(id, source).drawn(7).unwrap();
         let after = exercise(id, &reworded(source)).drawn(7).unwrap();
         assert_ne!(after.title, before.title);
-        let mut submission = Submission::of(&before, before.solutions.first());
+        let mut submission = Submission::from_exercise(&before, before.solutions.first());
         for (old, new) in before.asked().zip(after.asked()) {
             assert_ne!(new.ask, old.ask, "{id}");
             submission.answers.extend(old.answers.first().map(|answer| (old.id.clone(), answer.id.clone())));

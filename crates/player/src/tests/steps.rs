@@ -25,7 +25,7 @@ const STORY: &str = r#"
 
 fn open(scenario: &Arc<Scenario>) -> Result<(Walkthrough, Run), String> {
     let mut run = Run::new(Session::new(scenario, scenario.seed));
-    let mut story = Walkthrough::of(run.session())?.ok_or("it has no steps")?;
+    let mut story = Walkthrough::from_session(run.session())?.ok_or("it has no steps")?;
     story.go_to(&mut run, 0, true);
     Ok((story, run))
 }
@@ -128,7 +128,7 @@ fn a_false_story_is_not_told() {
 #[ignore = "slow"]
 fn the_narrated_picture_waits_for_its_caption() {
     for scenario in gallery() {
-        let mut visit = Visit::of(scenario);
+        let mut visit = Visit::from_scenario(scenario);
         while !visit.run.is_over() && visit.seconds < 60.0 {
             let before = visit.run.shown().clone();
             visit.frame();
@@ -145,7 +145,7 @@ fn a_variation_has_its_own_opening_and_answer_and_names_writes_by_their_values()
     {
         let scenario = Arc::new(Scenario::by_slug(slug).unwrap().varied(Some(number)).unwrap());
         let tried = scenario.tried().unwrap();
-        let mut visit = Visit::of(&scenario);
+        let mut visit = Visit::from_scenario(&scenario);
         assert!(visit.run.caption().text().contains(&tried.title));
         while !visit.run.is_over() {
             visit.frame();

@@ -18,7 +18,7 @@ fn cards_captions_and_events_use_the_systems_roles() {
              at = [{{ time = '1 s', write = {{ file = 'a', text = 'x' }} }}, \
              {{ time = '2 s', kill = 'S1' }}, {{ time = '3 s', promote = 'S2' }}]"
         );
-        let mut visit = Visit::of(&Arc::new(Scenario::parse("test.toml", &text).unwrap()));
+        let mut visit = Visit::from_scenario(&Arc::new(Scenario::parse("test.toml", &text).unwrap()));
         let roles: Vec<_> = visit.run.scene().cards.iter().map(|card| card.role).collect();
         assert_eq!(roles, [leader, follower, follower]);
         visit.watch_to_the_end();

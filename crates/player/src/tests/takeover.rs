@@ -84,7 +84,7 @@ fn no_scripted_command_follows_the_first_action_and_each_action_is_answered_in_t
         let mut random = rand_pcg::Pcg32::seed_from_u64(seed);
         let mut below = |limit: usize| random.next_u32() as usize % limit;
         let mut visit = Visit::new(slug);
-        let mut story = Walkthrough::of(visit.run.session()).expect("its steps hold");
+        let mut story = Walkthrough::from_session(visit.run.session()).expect("its steps hold");
         if let Some(story) = &mut story {
             let step = below(story.steps().len());
             story.go_to(&mut visit.run, step.saturating_sub(1), false);
@@ -226,7 +226,7 @@ fn undo_and_a_seek_to_before_the_action_bring_the_script_back() {
 /// A visit that has left a story at the step with this number.
 fn at_step(slug: &str, number: usize) -> Visit {
     let mut visit = Visit::new(slug);
-    let mut story = Walkthrough::of(visit.run.session()).unwrap().unwrap();
+    let mut story = Walkthrough::from_session(visit.run.session()).unwrap().unwrap();
     story.go_to(&mut visit.run, number - 1, false);
     story.leave(&mut visit.run);
     visit

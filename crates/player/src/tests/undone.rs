@@ -33,9 +33,9 @@ struct Author {
 }
 
 impl Author {
-    fn of(mut session: Session) -> Self {
+    fn from_session(mut session: Session) -> Self {
         wait(&mut session, 1_000);
-        Self { draft: Draft::of(session.scenario()), session, before_actions: Vec::new() }
+        Self { draft: Draft::from_scenario(session.scenario()), session, before_actions: Vec::new() }
     }
 
     fn act(&mut self, command: Command) {
@@ -61,7 +61,7 @@ impl Author {
 }
 
 fn rescue() -> Author {
-    let mut author = Author::of(free_play());
+    let mut author = Author::from_session(free_play());
     author.draft.is_table = Some(true);
     author.caption(RESCUE[0]);
     author.act(KILL);
@@ -77,7 +77,7 @@ fn rescue() -> Author {
 /// What a reader sees at each step.
 fn read<T>(demo: &Session, look: impl Fn(&Walkthrough, &Run) -> T) -> Vec<T> {
     let mut run = Run::new(demo.clone());
-    let mut story = Walkthrough::of(demo).unwrap().unwrap();
+    let mut story = Walkthrough::from_session(demo).unwrap().unwrap();
     let at_step = |index| {
         story.go_to(&mut run, index, true);
         while story.is_moving() {
@@ -114,7 +114,7 @@ fn a_demo_loses_a_file_takes_that_back_and_saves_it() {
 fn the_story_continues_where_the_undo_returned_to() {
     let demo = rescue().demo();
     let mut run = Run::new(demo.clone());
-    let mut story = Walkthrough::of(&demo).unwrap().unwrap();
+    let mut story = Walkthrough::from_session(&demo).unwrap().unwrap();
     story.go_to(&mut run, 0, true);
     for (index, passed) in [(1, Some(RESCUE[0])), (2, None)] {
         story.go_to(&mut run, index, true);
@@ -132,7 +132,7 @@ fn stored_captions_and_a_saved_file_keep_their_undo() {
 
     let saved = open(SAVED);
     assert_is_rescue(&saved);
-    let mut draft = Draft::of(saved.scenario());
+    let mut draft = Draft::from_scenario(saved.scenario());
     assert!(export(&saved, &draft).unwrap().is_original);
     draft.title = "Edited".to_owned();
     let edited = export(&saved, &draft).unwrap().session;
@@ -142,10 +142,10 @@ fn stored_captions_and_a_saved_file_keep_their_undo() {
 
 #[test]
 fn the_captions_stay_with_the_run_after_an_undo() {
-    let mut author = Author::of(free_play());
+    let mut author = Author::from_session(free_play());
     author.act(KILL);
     author.caption("Lost.");
-    let identity = Identity::of(author.session.scenario());
+    let identity = Identity::from_scenario(author.session.scenario());
     let (mut stored, _) = Library::default().open(&author.session, &identity);
     author.undo();
     stored.draft = author.draft.clone();
@@ -156,7 +156,7 @@ fn the_captions_stay_with_the_run_after_an_undo() {
 
 #[test]
 fn several_undos_and_a_redo_keep_the_order_of_the_story() {
-    let mut author = Author::of(free_play());
+    let mut author = Author::from_session(free_play());
     author.act(Command::AddServer { zone: None });
     author.act(KILL);
     author.caption("a");
@@ -178,7 +178,7 @@ fn several_undos_and_a_redo_keep_the_order_of_the_story() {
     author.session = before_last_undo;
     assert_eq!(captions(&author.demo()), ["first", "a", "b", "c", "d"]);
 
-    let mut author = Author::of(free_play());
+    let mut author = Author::from_session(free_play());
     author.act(KILL);
     author.caption("late");
     let redone = author.undo();
@@ -197,7 +197,7 @@ fn only_the_run_that_made_a_backup_has_one() {
         *author.before_actions.last_mut().unwrap() = before;
         author.caption("With.");
     };
-    let mut author = Author::of(free_play());
+    let mut author = Author::from_session(free_play());
     back_up(&mut author);
     author.undo();
     author.act(KILL);
@@ -212,7 +212,7 @@ fn only_the_run_that_made_a_backup_has_one() {
 
 #[test]
 fn an_undone_photo_is_named_and_too_many_undone_runs_are_refused() {
-    let mut author = Author::of(free_play());
+    let mut author = Author::from_session(free_play());
     for number in 0..9 {
         author.act(write("cat.jpg", &[0xf0 + number; 3_000]));
         author.caption("A cat.");
@@ -227,7 +227,7 @@ fn an_undone_photo_is_named_and_too_many_undone_runs_are_refused() {
 
 #[test]
 fn undone_runs_follow_the_variations_of_the_author() {
-    let mut author = Author::of(open(
+    let mut author = Author::from_session(open(
         r#"version = 2
         try = [{ title = "Four", note = "n", answer = "a", set = ["cluster.servers = 4"], expect = [{ primary = "S1" }] }]"#,
     ));
@@ -237,7 +237,7 @@ fn undone_runs_follow_the_variations_of_the_author() {
     let demo = author.demo();
     assert_eq!(demo.scenario().tries[0].title, "Four");
     assert_eq!(demo.steps()[0].variation, Some(2));
-    let mut draft = Draft::of(demo.scenario());
+    let mut draft = Draft::from_scenario(demo.scenario());
     draft.steps[0].text.push('b');
     let again = export(&demo, &draft).unwrap().session;
     assert_eq!(again.scenario().tries, demo.scenario().tries);
@@ -248,7 +248,7 @@ fn undone_runs_follow_the_variations_of_the_author() {
 fn a_random_undone_run_is_repeated_event_for_event() {
     for seed in 0..6 {
         let mut random = Random::new(seed);
-        let mut author = Author::of(open("version = 2\nfiles = [{ name = 'a.txt', text = 'a' }]"));
+        let mut author = Author::from_session(open("version = 2\nfiles = [{ name = 'a.txt', text = 'a' }]"));
         act_at_random(&mut author.session, &mut random, 4);
         // The last shared command has the same time as the first undone one.
         author.session.apply(write("b.txt", b"b")).unwrap();
@@ -270,7 +270,7 @@ fn a_written_story_gets_the_chosen_view_and_keeps_the_rest_of_its_text() {
     let mut session =
         open("# Mine.\nversion = 2\nstep = [{ text = 'a', time = '0 s', expect = [{ primary = 'S1' }] }]");
     for (is_table, view) in [(true, "table"), (false, "stage")] {
-        let mut draft = Draft::of(session.scenario());
+        let mut draft = Draft::from_scenario(session.scenario());
         draft.is_table = Some(is_table);
         session = export(&session, &draft).unwrap().session;
         assert!(session.scenario().source.starts_with(&format!("# Mine.\nview = \"{view}\"\nversion = 2\n")));
@@ -282,7 +282,7 @@ fn a_written_story_gets_the_chosen_view_and_keeps_the_rest_of_its_text() {
 fn a_note_that_was_written_by_hand_is_not_replaced_in_silence() {
     let is_reported = |text: &str| {
         let scenario = Arc::new(replicarium_scenario::Scenario::parse("own.toml", text).unwrap());
-        let omissions = export(&Session::new(&scenario, 1), &Draft::of(&scenario)).unwrap().omissions;
+        let omissions = export(&Session::new(&scenario, 1), &Draft::from_scenario(&scenario)).unwrap().omissions;
         omissions.iter().any(|omission| omission.to_string().contains("notes and answers of its undone runs"))
     };
     assert!(!is_reported(SAVED));

@@ -34,19 +34,19 @@ fn give(session: &mut Session, command: Command) {
 /// The table's caption and the lab's hint say it, each in its own words, and the row has the verdict.
 #[track_caller]
 fn assert_shown(session: &Session, verdict: ServiceVerdict, [in_caption, in_hint]: [&str; 2]) {
-    let overview = Overview::of(session);
+    let overview = Overview::from_session(session);
     let view = session.view();
     assert_eq!(overview.caption.headline().text(), in_caption);
-    let text = hint(session, &view, &Verdicts::of(session, &view)).text;
+    let text = hint(session, &view, &Verdicts::new(session, &view)).text;
     assert!(text.contains(in_hint), "{text}");
-    let in_story = Overview::of_story(&Run::new(session.clone()));
-    for overview in [overview, in_story, Overview::of_exercise(session, &Verdicts::default())] {
+    let in_story = Overview::for_story(&Run::new(session.clone()));
+    for overview in [overview, in_story, Overview::for_exercise(session, &Verdicts::default())] {
         assert_eq!(overview.verdicts().unwrap().get("website").unwrap().row.verdict, verdict);
     }
 }
 
 fn follow_offer(session: &mut Session) {
-    let commands = match Overview::of(session).table.advice.offer.unwrap().step {
+    let commands = match Overview::from_session(session).table.advice.offer.unwrap().step {
         Step::Give(command) => vec![command],
         Step::GiveAll(commands) => commands,
         other => panic!("{other:?}"),
@@ -77,7 +77,10 @@ fn a_website_is_down_for_visitors_who_are_cut_off() {
         let side = vec![ServerId(2).into(), NodeId::Client(ClientId(1))];
         give(&mut session, Command::Partition { side, direction: Direction::Both });
         assert_shown(&session, ServiceVerdict::Down, ["The website is down for its visitors, who can't reach S1."; 2]);
-        assert_eq!(Overview::of(&session).table.grid.services[0].servers(InstanceState::Unreachable), [ServerId(1)]);
+        assert_eq!(
+            Overview::from_session(&session).table.grid.services[0].servers(InstanceState::Unreachable),
+            [ServerId(1)]
+        );
         follow_offer(&mut session);
     }
 }
@@ -98,16 +101,16 @@ fn an_exercise_has_the_verdict_but_no_mark() {
     let session = website("", "instances = 1\nservers = ['S2']");
     assert_shown(&session, ServiceVerdict::AtRisk, ["The website runs on S2."; 2]);
     let is_marked = |overview: Overview| overview.table.monitor.unwrap().mark(ServerId(2)).is_some();
-    assert!(is_marked(Overview::of(&session)));
-    assert!(is_marked(Overview::of_story(&Run::new(session.clone()))));
-    assert!(!is_marked(Overview::of_exercise(&session, &Verdicts::default())));
+    assert!(is_marked(Overview::from_session(&session)));
+    assert!(is_marked(Overview::for_story(&Run::new(session.clone()))));
+    assert!(!is_marked(Overview::for_exercise(&session, &Verdicts::default())));
 }
 
 #[test]
 fn a_standby_is_no_relief_while_nothing_would_promote_it() {
     for (failover, helps) in [("automatic", true), ("manual", false)] {
         let session = website(&format!("policy.failover = '{failover}'"), "instances = 1\nservers = ['S2']");
-        let verdicts = Verdicts::of(&session, &session.view());
+        let verdicts = Verdicts::new(&session, &session.view());
         let points = &verdicts.get("website").unwrap().row.single_points;
         let point = points.iter().find(|point| point.server == ServerId(2)).unwrap();
         let standby = Command::SetInstances { service: "website".to_owned(), instances: 2, server: None };
@@ -118,7 +121,7 @@ fn a_standby_is_no_relief_while_nothing_would_promote_it() {
 #[test]
 fn a_write_tries_no_verdict_again_and_a_fault_does() {
     let mut session = website("", "instances = 2\ntraffic = 30");
-    let first = Verdicts::of(&session, &session.view());
+    let first = Verdicts::new(&session, &session.view());
     let write = command_from_line("write a.txt Changed", 0, ClientId(1)).unwrap();
     for (command, is_tried) in [(write, false), (Command::Crash { server: ServerId(3) }, true)] {
         session.apply(command).unwrap();

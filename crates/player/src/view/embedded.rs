@@ -48,7 +48,7 @@ impl EmbeddedStage {
     /// Follows the run; returns whether it must be drawn again. If not, the messages have been moved.
     pub fn update(&mut self, run: &Run) -> bool {
         self.stage.prepare(run.scene(), &Adjustments { keeps_order: true, ..Adjustments::default() });
-        let table = (run.prefers_table() && has_room(run.view())).then(|| Contents::of(run));
+        let table = (run.prefers_table() && has_room(run.view())).then(|| Contents::from_run(run));
         let is_same = self.drawn.as_ref() == Some(run.shown()) && self.table == table;
         // An equal table may have other bars, queues and dots.
         self.table = table;

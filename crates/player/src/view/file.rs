@@ -81,18 +81,18 @@ impl Opened {
     /// A copy in the lab's table.
     #[must_use]
     pub fn copy(session: &Session, view: &View, server: ServerId, file: FileId) -> Self {
-        Self::of(session, view, Some(&Grid::of(session, view)), server, file)
+        Self::new(session, view, Some(&Grid::new(session, view)), server, file)
     }
 
     fn in_player(mode: &Mode, copy: Option<(ServerId, FileId)>) -> Option<Self> {
         let session = mode.session()?;
         let view = &session.view();
-        let grid = mode.free_play().map(|_| Grid::of(session, view));
+        let grid = mode.free_play().map(|_| Grid::new(session, view));
         // Where a story is about one file, a visitor's write goes to that file.
         let has_one_file =
             mode.story().is_some_and(|story| story.run().scene().protocol.has(Property::AnyMemberServes));
         let opened = match copy {
-            Some((server, file)) => Self::of(session, view, grid.as_ref(), server, file),
+            Some((server, file)) => Self::new(session, view, grid.as_ref(), server, file),
             None if has_one_file => Self::next_write(session, view),
             None => Self::new_file(session, view),
         };
@@ -124,7 +124,7 @@ impl Opened {
     }
 
     /// In a table, a file can be deleted, and written again without a copy to start from.
-    fn of(session: &Session, view: &View, grid: Option<&Grid>, server: ServerId, file: FileId) -> Self {
+    fn new(session: &Session, view: &View, grid: Option<&Grid>, server: ServerId, file: FileId) -> Self {
         let holder = view.servers.iter().find(|one| one.id == server);
         let copy = holder.and_then(|holder| holder.copies.iter().find(|copy| copy.file == file));
         let is_shard = session.describe(file).is_some_and(|file| file.protocol.splits_files());

@@ -296,7 +296,7 @@ impl Front {
                 STAGE.prefetch();
             }
             self.fragment = fragment;
-            let saved_run = SavedRun::of_address();
+            let saved_run = SavedRun::for_address();
             if saved_run.is_in_database() {
                 self.open(None);
                 let visit = self.visits;

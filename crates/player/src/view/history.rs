@@ -25,4 +25,4 @@ pub(super) struct History {
     pub(super) draw: fn(&Run, Option<&Callback<u64>>) -> Html,
 }
 
-part!(pub(super) HISTORY: History in history = super::style::with_styles(History { judge: HistoryPanel::of, draw }));
+part!(pub(super) HISTORY: History in history = super::style::with_styles(History { judge: HistoryPanel::new, draw }));

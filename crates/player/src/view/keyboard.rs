@@ -24,7 +24,7 @@ pub fn press_next(event: &KeyboardEvent, root: &Element) {
 /// The same for *Undo* and *Redo*.
 pub fn press_undo(event: &KeyboardEvent, root: &Element) {
     let has_control = (event.ctrl_key() || event.meta_key()) && !event.alt_key();
-    if has_control && let Some(step) = UndoStep::of_key(&event.key(), event.shift_key()) {
+    if has_control && let Some(step) = UndoStep::from_key(&event.key(), event.shift_key()) {
         press(event, root, step.shortcut());
     }
 }

@@ -37,4 +37,4 @@ mod time_slice;
 pub mod update;
 mod why;
 
-pub use self::player::picture::of_table as picture_of_table;
+pub use self::player::picture::table_drawing;

@@ -26,7 +26,7 @@ pub(super) fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Res
         Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
         None => Ok(Arc::new(Scenario::free_play())),
     };
-    Some(scenario.map(Source::of))
+    Some(scenario.map(Source::from_scenario))
 }
 
 /// Downloads the part that [`source()`] lacks.

@@ -19,7 +19,7 @@ pub enum UndoStep {
 impl UndoStep {
     /// The step of a key that is pressed with Ctrl, or with Cmd on a Mac.
     #[must_use]
-    pub fn of_key(key: &str, has_shift: bool) -> Option<Self> {
+    pub fn from_key(key: &str, has_shift: bool) -> Option<Self> {
         match (key, has_shift) {
             ("z" | "Z", false) => Some(Self::Undo),
             ("z" | "Z", true) | ("y" | "Y", false) => Some(Self::Redo),

@@ -189,7 +189,6 @@ impl Chaos {
     }
 
     /// The faults as pairs of a starting command and, if the fault has an end, an ending command.
-    #[doc(hidden)]
     #[must_use]
     pub fn faults(
         &self,

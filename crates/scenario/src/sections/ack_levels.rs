@@ -6,7 +6,7 @@ use replicarium_engine::world::{Command, FileRequest, Placement};
 use crate::Scenario;
 use crate::error::Problem;
 
-pub(crate) fn of_write(
+pub(crate) fn write_options(
     acks: Option<AcksForm>,
     ack_when: Option<AckWhenWord>,
     quorum: Option<QuorumSizeForm>,
@@ -18,7 +18,7 @@ pub(crate) fn of_write(
     options
 }
 
-pub(crate) fn of_read(quorum: Option<QuorumSizeForm>) -> OperationOptions {
+pub(crate) fn read_options(quorum: Option<QuorumSizeForm>) -> OperationOptions {
     let mut options = OperationOptions::default();
     options.read_quorum = quorum.map(Into::into);
     options

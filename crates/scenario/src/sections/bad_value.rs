@@ -35,7 +35,6 @@ pub(crate) struct BadValueForm {
 
 /// A value that the stage marks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BadValue {
     /// The name of its file.
     pub file: String,

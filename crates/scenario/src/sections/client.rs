@@ -98,7 +98,8 @@ struct SizeForm {
 impl ClientForm {
     /// The options of all its operations.
     pub fn options(&self) -> OperationOptions {
-        ack_levels::of_write(self.acks, self.ack_when, self.write_quorum).or(ack_levels::of_read(self.read_quorum))
+        ack_levels::write_options(self.acks, self.ack_when, self.write_quorum)
+            .or(ack_levels::read_options(self.read_quorum))
     }
 
     /// The client that it describes.

@@ -5,7 +5,6 @@ use serde::{Deserialize, Deserializer};
 
 /// An optional part of the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum StagePart {
     /// The zones, as areas around their servers.
     Zones,

@@ -62,7 +62,6 @@ words!(
 
 /// A kind of event at which a step can stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum StepEvent {
     /// A client starts an operation.
     Request,
@@ -133,7 +132,6 @@ pub enum Highlight {
 
 /// A step of a scenario's story.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StoryStep {
     /// The caption in parts, each with whether it is bold.
     pub parts: Vec<(bool, String)>,

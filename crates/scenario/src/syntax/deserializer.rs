@@ -58,7 +58,7 @@ impl ReadError {
 
     /// The message on one line, with an example if it needs one. `field` is the path of the field at its offset.
     pub fn explained(&self, field: &str) -> String {
-        let example = self.needs_example.and_then(|name| examples::of([field, name].join(".").trim_matches('.')));
+        let example = self.needs_example.and_then(|name| examples::example([field, name].join(".").trim_matches('.')));
         let message = one_line(&self.message);
         example.map_or_else(|| message.clone(), |example| format!("{message}; for example, write {example}"))
     }
@@ -126,7 +126,7 @@ pub(crate) fn read<T: DeserializeOwned>(root: &Spanned<DeTable<'_>>) -> Result<T
 }
 
 pub(crate) fn deserializer<'de>(table: &DeTable<'_>) -> impl Deserializer<'de, Error = ReadError> {
-    MapAccessDeserializer::new(Table::of(table))
+    MapAccessDeserializer::new(Table::from_table(table))
 }
 
 /// Deserializes a TOML text of any kind, for a caller that needs no reason for a failure.
@@ -187,7 +187,7 @@ impl Item<'_, '_> {
                     ))),
                 }
             }
-            DeValue::Table(table) => visitor.visit_map(Table::of(table)),
+            DeValue::Table(table) => visitor.visit_map(Table::from_table(table)),
         }
     }
 
@@ -195,7 +195,7 @@ impl Item<'_, '_> {
         match self.0.get_ref() {
             DeValue::String(text) => visitor.visit_enum(StrDeserializer::new(text)),
             DeValue::Table(table) if table.len() == 1 => {
-                visitor.visit_enum(MapAccessDeserializer::new(Table::of(table)))
+                visitor.visit_enum(MapAccessDeserializer::new(Table::from_table(table)))
             }
             DeValue::Table(table) => Err(ReadError::malformed(format_args!("expected one entry, not {}", table.len()))),
             other => Err(ReadError::malformed(format_args!("expected a string or a table, not {}", kind(other)))),
@@ -235,7 +235,7 @@ impl<'de> Deserializer<'de> for Item<'_, '_> {
         visitor: V,
     ) -> Result<V::Value, ReadError> {
         let read = match self.0.get_ref() {
-            DeValue::Table(table) => visitor.visit_map(Table::of(table)),
+            DeValue::Table(table) => visitor.visit_map(Table::from_table(table)),
             other => Err(ReadError::malformed(format_args!("expected a table, not {}", kind(other)))),
         };
         read.map_err(|error| error.at(self.start()))
@@ -268,7 +268,7 @@ struct Table<'t, 's> {
 
 impl<'t, 's> Table<'t, 's> {
     /// Yields `name` first, because it can determine which other fields are allowed.
-    fn of(table: &'t DeTable<'s>) -> Self {
+    fn from_table(table: &'t DeTable<'s>) -> Self {
         let is_name = |(key, _): &Field<'t, 's>| key.get_ref() == "name";
         let others = table.iter().filter(move |field| !is_name(field));
         Self { fields: Box::new(table.iter().filter(is_name).chain(others)), value: None }

@@ -7,7 +7,7 @@ const EXAMPLES: &str = include_str!("examples.toml");
 
 /// An example of the field at this path, or else of the nearest enclosing table. A path in an exercise, such as
 /// `solution[1].at[2].cut`, is looked up from the segment that a scenario also has.
-pub(crate) fn of(field: &str) -> Option<String> {
+pub(crate) fn example(field: &str) -> Option<String> {
     let root = DeTable::parse(EXAMPLES).ok()?.into_inner();
     let keys: Vec<&str> = field.split('.').map(|step| step.split('[').next().unwrap_or(step)).collect();
     let last_list = keys.iter().rposition(|key| ["at", "expect"].contains(key));
@@ -54,8 +54,8 @@ mod tests {
             ("files", "a line [[files]] followed by its fields"),
             ("version", "version = 2"),
         ] {
-            assert_eq!(of(field).as_deref(), Some(expected), "{field}");
+            assert_eq!(example(field).as_deref(), Some(expected), "{field}");
         }
-        assert_eq!(of("question[1].answers"), None);
+        assert_eq!(example("question[1].answers"), None);
     }
 }

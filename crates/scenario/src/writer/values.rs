@@ -11,7 +11,7 @@ use crate::writer::command::zone_text;
 
 /// The settings of `[cluster]`, `[network]`, `[disk]`, `[protocol]` and `[policy]`, with their whole keys.
 #[must_use]
-pub fn of_cluster(settings: &WorldSettings) -> Vec<(String, Value)> {
+pub fn cluster_values(settings: &WorldSettings) -> Vec<(String, Value)> {
     let WorldSettings { network, disk, policy, ring: RingSettings { shards, virtual_nodes }, .. } = settings;
     let zones: Vec<String> = settings.servers.iter().copied().map(zone_text).collect();
     let general = [
@@ -47,7 +47,7 @@ pub fn of_cluster(settings: &WorldSettings) -> Vec<(String, Value)> {
 
 /// The settings of an entry of `[[clients]]`, apart from its ack levels, which the policy has.
 #[must_use]
-pub fn of_client(client: &ClientSettings) -> Vec<(&'static str, Value)> {
+pub fn client_values(client: &ClientSettings) -> Vec<(&'static str, Value)> {
     let read_from = match client.read_from {
         ReadTarget::Primary => "primary",
         ReadTarget::Nearest => "nearest",
@@ -60,14 +60,14 @@ pub fn of_client(client: &ClientSettings) -> Vec<(&'static str, Value)> {
         ("attempts", text(client.attempts.to_string())),
         ("idempotency_key", client.with_key.into()),
         ("read_from", Value::Word(read_from)),
-        ("copies", of_placement(placement)),
+        ("copies", copies_value(placement)),
     ];
     all.extend(client.zone.map(|zone| ("zone", text(zone_text(zone)))));
-    all.extend(client.workload.iter().flat_map(of_workload));
+    all.extend(client.workload.iter().flat_map(workload_values));
     all
 }
 
-fn of_workload(workload: &Workload) -> Vec<(&'static str, Value)> {
+fn workload_values(workload: &Workload) -> Vec<(&'static str, Value)> {
     let popularity = match workload.popularity {
         Popularity::Uniform => Value::Word("uniform"),
         Popularity::Zipf { exponent_hundredths } => {
@@ -93,11 +93,11 @@ fn of_workload(workload: &Workload) -> Vec<(&'static str, Value)> {
 
 /// The settings of an entry of `[[backups]]`, apart from its name.
 #[must_use]
-pub fn of_backup(backup: &BackupSettings) -> Vec<(&'static str, Value)> {
+pub fn backup_values(backup: &BackupSettings) -> Vec<(&'static str, Value)> {
     let mut all = match backup.place {
         BackupPlace::Zone(zone) => vec![("zone", text(zone_text(zone)))],
         BackupPlace::Server(server) => vec![("server", text(format!("\"{server}\"")))],
-        _ => Vec::new(),
+        BackupPlace::OffSite => Vec::new(),
     };
     match backup.delay {
         Some(delay) => all.push(("delay", delay.into())),
@@ -115,12 +115,12 @@ pub fn of_backup(backup: &BackupSettings) -> Vec<(&'static str, Value)> {
 
 /// The value of a file's `copies`.
 #[must_use]
-pub fn of_placement(placement: Placement) -> Value {
+pub fn copies_value(placement: Placement) -> Value {
     match placement {
         Placement::EveryServer => Value::Word("every server"),
         Placement::OneServer(server) => text(format!("\"one server {server}\"")),
         Placement::Ring { factor } => usize::from(factor).into(),
-        Placement::Adjustable(_) => of_placement(placement.fixed()),
+        Placement::Adjustable(_) => copies_value(placement.fixed()),
     }
 }
 

@@ -10,7 +10,6 @@ mod remedy;
 mod search;
 mod trouble;
 mod why;
-#[doc(hidden)]
 pub mod write_probe;
 
 pub use audit::{
@@ -24,7 +23,6 @@ pub use compare::{
     Comparison, Contender, Contrast, Favours, FirstDifference, Happening, Judgement, Landmark, Measure, Mood,
     OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
 };
-#[doc(hidden)]
 pub use experiment::settling::time_to_settle;
 pub use remedy::{RemedyChange, SettingValue};
 pub use search::{

@@ -1,7 +1,6 @@
 //! Finds the run in an address that *Share* has made.
 
 /// What an address refers to.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SharedAddress<'a> {
     /// A link, such as `r3.…`.
@@ -19,39 +18,39 @@ impl<'a> SharedAddress<'a> {
             return None;
         }
         let Some((page, fragment)) = text.split_once('#') else {
-            return if text.contains("://") { Self::of_page(text) } else { Self::of_link(text) };
+            return if text.contains("://") { Self::from_page(text) } else { Self::from_link(text) };
         };
-        Self::of_figure(fragment).or_else(|| Self::of_route(fragment)).or_else(|| Self::of_page(page))
+        Self::from_figure(fragment).or_else(|| Self::from_route(fragment)).or_else(|| Self::from_page(page))
     }
 
     /// A figure's fragment has parameters, as in `step=1&link=r3.…`.
-    fn of_figure(fragment: &'a str) -> Option<Self> {
+    fn from_figure(fragment: &'a str) -> Option<Self> {
         fragment.split('&').find_map(|parameter| match parameter.split_once('=')? {
-            ("link", link) => Self::of_link(link),
+            ("link", link) => Self::from_link(link),
             ("scenario", slug) => Some(Self::Example(slug)),
             _ => None,
         })
     }
 
     /// A route may precede the link, and options may follow it, as in `/view/r3.…?table`.
-    fn of_route(fragment: &'a str) -> Option<Self> {
+    fn from_route(fragment: &'a str) -> Option<Self> {
         let path = without_query(fragment);
         match path.strip_prefix("/example/") {
             Some(slug) => Some(Self::Example(slug)),
-            None => Self::of_link(path.rsplit(['#', '/']).next()?),
+            None => Self::from_link(path.rsplit(['#', '/']).next()?),
         }
     }
 
     /// Each example has a page of its own, for link previews.
-    fn of_page(address: &'a str) -> Option<Self> {
+    fn from_page(address: &'a str) -> Option<Self> {
         let (folder, file) = without_query(address).rsplit_once('/')?;
         if folder.ends_with("/example") {
             return Some(Self::Example(file.trim_end_matches(".html")));
         }
-        Self::of_link(file)
+        Self::from_link(file)
     }
 
-    fn of_link(text: &'a str) -> Option<Self> {
+    fn from_link(text: &'a str) -> Option<Self> {
         let link = without_query(text);
         let (version, content) = link.strip_prefix('r')?.split_once('.')?;
         let is_version = !version.is_empty() && version.bytes().all(|byte| byte.is_ascii_digit());

@@ -12,7 +12,6 @@ const RECENT_EVENTS: usize = 1_000;
 
 /// What is wrong with a result that a client got as a success.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Anomaly {
     /// The ledger calls this acknowledged write lost.
     Lost,

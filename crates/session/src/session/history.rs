@@ -16,7 +16,6 @@ const STEPS: u64 = 20_000_000;
 
 /// A history and the judge's report on it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct JudgedHistory {
     /// The operations. Times count from when the learner enters, and each reference is the event that started it.
     pub history: History,
@@ -97,7 +96,6 @@ pub struct HistoryRecorder {
 
 impl HistoryRecorder {
     /// Shows the values of these writes by a label instead of their version.
-    #[doc(hidden)]
     pub fn set_labels(&mut self, labels: Vec<(OperationId, String)>) {
         self.labels = labels;
     }
@@ -157,7 +155,7 @@ impl HistoryRecorder {
             }
             EventKind::OperationServed { operation, .. }
             | EventKind::OperationRefused { operation, kind: OperationKind::Call, .. } => {
-                if let Some(read) = session.observer.call_reads.of(operation) {
+                if let Some(read) = session.observer.call_reads.read(operation) {
                     self.end_call(operation, read, at());
                 }
                 return;
@@ -166,7 +164,7 @@ impl HistoryRecorder {
             EventKind::OperationRefused { operation, .. } => (operation, End::Refused),
             EventKind::OperationFound { operation, file, version, corrupt, .. } => {
                 let source = version.and_then(|version| {
-                    let reused = session.observer.read_sources.of(event.id, file, version);
+                    let reused = session.observer.read_sources.source_write(event.id, file, version);
                     reused.or_else(|| Some(self.with_version(file, version).first()?.operation))
                 });
                 (operation, End::Found { version, source, is_corrupt: corrupt })
@@ -241,7 +239,7 @@ impl HistoryRecorder {
                     let unlogged = || self.written(started.id, "v?");
                     let by_version =
                         || fate.map_or_else(unlogged, |(version, _)| self.value(file, version, Some(started.id)));
-                    Call::Write(values.of(file, started.id, index).unwrap_or_else(by_version))
+                    Call::Write(values.value(file, started.id, index).unwrap_or_else(by_version))
                 }),
                 (OperationKind::Delete, _) => Call::Delete,
                 (OperationKind::Read | OperationKind::Call, _) => Call::Read,
@@ -256,7 +254,7 @@ impl HistoryRecorder {
                 Some((at, End::Found { version, source, .. })) => {
                     let write = source.and_then(|source| self.position(source)).unwrap_or(index);
                     let read = started.read.unwrap_or(started.id);
-                    let recorded = values.of(file, read, write).or_else(|| values.of(file, source?, write));
+                    let recorded = values.value(file, read, write).or_else(|| values.value(file, source?, write));
                     Outcome::Read(
                         at,
                         version.map(|version| recorded.unwrap_or_else(|| self.value(file, version, source))),

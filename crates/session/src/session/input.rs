@@ -7,7 +7,6 @@ use replicarium_scenario::{Scenario, TimedCommand};
 use super::Session;
 
 /// Everything that has shaped a run so far, apart from the passing of time.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunInput {
     scenario: Arc<Scenario>,

@@ -135,7 +135,7 @@ impl Session {
     fn packed_bytes(&self) -> Vec<u8> {
         let before_now = &self.commands[..self.given];
         let packed = PackedLink {
-            scenario: PackedScenario::of(&self.scenario),
+            scenario: PackedScenario::from_scenario(&self.scenario),
             seed: self.seed,
             now: self.now(),
             commands: before_now.iter().map(pack).collect(),
@@ -255,7 +255,7 @@ fn encode(bytes: &[u8]) -> String {
 }
 
 impl PackedScenario {
-    pub fn of(scenario: &Scenario) -> Self {
+    pub fn from_scenario(scenario: &Scenario) -> Self {
         if scenario.is_built_in() {
             return Self::BuiltIn(scenario.versioned_slug());
         }

@@ -78,7 +78,6 @@ const SAVE_INTERVAL: Span = Span::from_millis(20);
 
 /// Gives a split Wasm program what any scenario but the front page's needs: the reader of scenarios and the judge of
 /// expectations.
-#[doc(hidden)]
 pub fn load_reader_and_judge() {
     replicarium_scenario::load_reader();
     expectations::load_judge();

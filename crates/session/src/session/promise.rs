@@ -14,7 +14,6 @@ use crate::session::Session;
 
 /// What the policy promises about a file's history.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ConsistencyPromise {
     /// Whether the history must be linearizable.
     pub is_linearizable: bool,

@@ -41,7 +41,7 @@ impl ReadSources {
                 {
                     let Some(Outcome::Found(Some(copy))) = world.outcome_of(operation) else { continue };
                     let write = copy.write.operation;
-                    if self.of(event.id, file, version) != Some(write) {
+                    if self.source_write(event.id, file, version) != Some(write) {
                         Arc::make_mut(&mut self.sources).push(Source { since: event.id, copy: (file, version), write });
                     }
                 }
@@ -51,7 +51,7 @@ impl ReadSources {
     }
 
     /// The write that the read with this response returned; none if its version had only one.
-    pub fn of(&self, response: EventId, file: FileId, version: Version) -> Option<OperationId> {
+    pub fn source_write(&self, response: EventId, file: FileId, version: Version) -> Option<OperationId> {
         let earlier = &self.sources[..self.sources.partition_point(|source| source.since <= response)];
         earlier.iter().rfind(|source| source.copy == (file, version)).map(|source| source.write)
     }

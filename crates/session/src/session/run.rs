@@ -29,7 +29,7 @@ pub struct Run {
 }
 
 impl Run {
-    pub(crate) fn of(session: &Session) -> Arc<Self> {
+    pub(crate) fn from_session(session: &Session) -> Arc<Self> {
         Arc::new(Self {
             scenario: Arc::clone(session.scenario()),
             seed: session.seed(),

@@ -159,7 +159,6 @@ fn matches(kind: StepEvent, node: Option<NodeId>, event: &Event) -> bool {
         StepEvent::InSyncChange => matches!(event.kind, E::InSyncChanged { .. }),
         StepEvent::CorruptionFound => matches!(event.kind, E::RotFound { .. }),
         StepEvent::Repair => Stop::Repair.is_at(event) || matches!(event.kind, E::RepairFinished { .. }),
-        _ => false,
     };
     is_of_kind && node.is_none_or(|node| subject(&event.kind) == Some(node))
 }
@@ -169,7 +168,7 @@ fn subject(kind: &EventKind) -> Option<NodeId> {
     match kind {
         EventKind::MessageReceived { from: node, .. } | EventKind::MessageLost { to: node, .. } => Some(*node),
         EventKind::Suspected { server } | EventKind::RepairStarted { server, .. } => Some((*server).into()),
-        kind => match Traits::of(kind).place {
+        kind => match Traits::from_kind(kind).place {
             Place::At(node) => Some(node),
             Place::Coordinator | Place::Nowhere => None,
         },

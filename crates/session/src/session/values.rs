@@ -32,7 +32,7 @@ impl<'a> Values<'a> {
     }
 
     /// What an operation wrote or read, if that is recorded. `index` is that of the write in the history.
-    pub fn of(&mut self, file: FileId, operation: OperationId, index: usize) -> Option<Value> {
+    pub fn value(&mut self, file: FileId, operation: OperationId, index: usize) -> Option<Value> {
         let content = self.world.recorded_value(operation).0?;
         self.known.resize(self.known.len().max(index + 1), None);
         if let Some((_, value)) = self.known[index].as_ref().filter(|(known, _)| known.checksum() == content.checksum())

@@ -24,7 +24,7 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
     let chips = take_chips(surface, &mut symbols, traffic.now, false);
     for message in symbols {
         let Some(route) = surface.route(message.from, message.to) else { continue };
-        let flight = Flight::of(message, &route, traffic.now, false);
+        let flight = Flight::new(message, &route, traffic.now, false);
         let Flight { at, angle, .. } = flight;
         let colour = message.file.map_or(palette.accent.as_str(), |file| palette.files[hue_index(file)].as_str());
         let turn = if message.kind == MessageKind::Update { angle * 180.0 / PI } else { 0.0 };

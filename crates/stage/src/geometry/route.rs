@@ -66,7 +66,7 @@ pub struct Route {
 }
 
 impl Route {
-    fn of(curve: Curve) -> Self {
+    fn from_curve(curve: Curve) -> Self {
         let mut route = Self::default();
         route.add(curve);
         route
@@ -80,13 +80,13 @@ impl Route {
     /// A straight line.
     #[must_use]
     pub fn straight(from: Point, to: Point) -> Self {
-        Self::of(Curve::straight(from, to))
+        Self::from_curve(Curve::straight(from, to))
     }
 
     /// A quadratic curve with one control point.
     #[must_use]
     pub fn bow(from: Point, to: Point, bend: Point) -> Self {
-        Self::of(Curve::bow(from, to, bend))
+        Self::from_curve(Curve::bow(from, to, bend))
     }
 
     /// A polyline with up to [`CORNERS_LIMIT`] rounded corners.

@@ -61,7 +61,7 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
     let styles = [Style::Roomy(rows)].into_iter().chain((1..=rows).rev().map(Style::Tight)).chain([Style::Line]);
     let mut best: Option<(f64, Style, usize)> = None;
     for style in styles {
-        for (index, arrangement) in arrangements::all(&full, bounds, Metrics::of(style)).iter().enumerate() {
+        for (index, arrangement) in arrangements::all(&full, bounds, Metrics::from_style(style)).iter().enumerate() {
             if needs_names && !arrangement.nodes.iter().all(|node| has_names(node, copies)) {
                 continue;
             }
@@ -84,7 +84,7 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
         }
     }
     best.filter(|(score, ..)| !needs_names || *score >= long_enough)
-        .map(|(_, style, index)| arrangements::all(input, bounds, Metrics::of(style)).swap_remove(index).nodes)
+        .map(|(_, style, index)| arrangements::all(input, bounds, Metrics::from_style(style)).swap_remove(index).nodes)
 }
 
 /// The length of the shortest important link. Returns `None` if a node doesn't fit, or such a link has no clear route.

@@ -26,7 +26,7 @@ pub(crate) struct ShownCopies<'a> {
 }
 
 impl<'a> ShownCopies<'a> {
-    pub(crate) fn of(card: &'a Card, node: &Node, has_button: bool) -> Self {
+    pub(crate) fn new(card: &'a Card, node: &Node, has_button: bool) -> Self {
         let rows = match node.style {
             Style::Roomy(rows) | Style::Tight(rows) => rows,
             Style::Line => 0,

@@ -23,7 +23,7 @@ struct Sizes {
 }
 
 impl Sizes {
-    fn of(input: &Input, copies: usize) -> Self {
+    fn new(input: &Input, copies: usize) -> Self {
         let (smallest, wanted, gap) = match input.topology {
             Topology::Crowd if input.is_heat_map => ((5.0, 5.0), (24.0, 24.0), 2.0),
             Topology::Crowd => ((38.0, 26.0), (84.0, 48.0), 4.0),
@@ -45,7 +45,7 @@ fn share(length: f64, parts: usize, gap: f64) -> f64 {
 /// The nodes and the zones' areas; none if the servers would be too small.
 pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Area>)> {
     let copies = input.servers.iter().map(|server| server.copies).max()?.clamp(1, ROWS_LIMIT);
-    let Sizes { smallest, wanted, gap, between_zones, heading } = Sizes::of(input, copies);
+    let Sizes { smallest, wanted, gap, between_zones, heading } = Sizes::new(input, copies);
     let members = |zone| input.servers.iter().filter(move |server| server.zone == zone);
     let zones = input.zones.len();
     let max = input.zones.iter().map(|zone| members(*zone).count()).max()?;

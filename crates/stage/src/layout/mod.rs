@@ -107,13 +107,13 @@ impl Layout {
     pub fn new(input: &Input) -> Self {
         let panels::Split { panels, cluster: (width, height) } = panels::split(input);
         let cluster = Input { width, height, ..input.clone() };
-        let mut layout = Self::of_cluster(&cluster, (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8));
+        let mut layout = Self::for_cluster(&cluster, (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8));
         if input.may_zoom && input.servers.len() <= 3 && input.width > ZOOMED_WIDTH {
-            let mut zoomed = ZOOMS.into_iter().map(|zoom| Self::of_cluster(&cluster, layout.scale * zoom));
+            let mut zoomed = ZOOMS.into_iter().map(|zoom| Self::for_cluster(&cluster, layout.scale * zoom));
             layout = zoomed.find(|zoomed| zoomed.shows_as_much_as(&layout)).unwrap_or(layout);
         }
         if !input.is_lab && layout.scale.max(1.0) < projector_scale(input) {
-            layout = Self::of_cluster(&cluster, projector_scale(input));
+            layout = Self::for_cluster(&cluster, projector_scale(input));
         }
         let scale = layout.scale;
         let in_units = |Rect { x, y, width, height }| Rect {
@@ -134,7 +134,7 @@ impl Layout {
         self.scale > other.scale && self.logs.is_none() && self.nodes.iter().zip(&other.nodes).all(keeps)
     }
 
-    fn of_cluster(input: &Input, mut scale: f64) -> Self {
+    fn for_cluster(input: &Input, mut scale: f64) -> Self {
         let routing = match input.topology {
             Topology::Fan => Routing::Fan,
             Topology::Ring => Routing::Ring,
@@ -212,7 +212,7 @@ impl Layout {
             (Routing::Column, _) => Some(column::arrange(input, room)),
             (_, Topology::Crowd | Topology::Mesh) if !input.zones.is_empty() => None,
             _ => choice::best(input, room).or_else(|| {
-                let nodes = arrangements::two_columns(input, room, Metrics::of(Style::Line)).nodes;
+                let nodes = arrangements::two_columns(input, room, Metrics::from_style(Style::Line)).nodes;
                 (input.zones.is_empty() && choice::fits(&nodes, 0.0, room)).then_some(nodes)
             }),
         };

@@ -127,7 +127,7 @@ pub struct Input {
 impl Input {
     /// The input for a scene on a stage of this size, in CSS pixels.
     #[must_use]
-    pub fn of(scene: &Scene, (width, height): (f64, f64), adjustments: &Adjustments) -> Self {
+    pub fn new(scene: &Scene, (width, height): (f64, f64), adjustments: &Adjustments) -> Self {
         let zones = adjustments.order(scene);
         let all = scene.cards.iter().map(|card| Server {
             id: card.id,

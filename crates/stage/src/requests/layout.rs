@@ -33,7 +33,7 @@ pub(super) struct Bar<'a> {
 
 impl Scale {
     /// The largest scale at which all strips fit. It changes in steps, so that a growing bar is seen to grow.
-    pub(super) fn of(strips: &[&Strip]) -> Self {
+    pub(super) fn from_strips(strips: &[&Strip]) -> Self {
         let pauses = strips.iter().map(|strip| pauses(strip).count()).max().unwrap_or(0) as u64;
         let with_width = |micros: u64| Self {
             width: Span::from_micros(micros),

@@ -73,7 +73,7 @@ pub struct EarlierRun {
 impl Strip {
     /// None before the first request, and unless the run is about services or its scenario shows latencies.
     #[must_use]
-    pub fn of(session: &Session, view: &View) -> Option<Self> {
+    pub fn new(session: &Session, view: &View) -> Option<Self> {
         if !is_service(view) && !session.presentation().show.contains(&StagePart::Latencies) {
             return None;
         }
@@ -88,7 +88,7 @@ impl Strip {
             operation.ended.is_some() || waiting <= waiting_limit
         });
         let mut requests: Vec<Request> =
-            shown.take(REQUESTS_LIMIT).map(|one| Request::of(one, session, view)).collect();
+            shown.take(REQUESTS_LIMIT).map(|one| Request::new(one, session, view)).collect();
         requests.reverse();
         while most_at_once(&requests) > LANES_LIMIT {
             // The slowest request is the one that the metrics name.
@@ -128,7 +128,7 @@ impl Strip {
 }
 
 impl Request {
-    fn of(operation: &OperationView, session: &Session, view: &View) -> Self {
+    fn new(operation: &OperationView, session: &Session, view: &View) -> Self {
         let state = match (&operation.outcome, session.anomaly(operation)) {
             (OutcomeView::Pending, _) => State::Waiting,
             (OutcomeView::Refused(_), _) => State::Failed("failed"),

@@ -16,7 +16,7 @@ fn run(text: &str, milliseconds: u64) -> Session {
 }
 
 fn strip(session: &Session) -> Strip {
-    Strip::of(session, &session.view()).expect("a strip")
+    Strip::new(session, &session.view()).expect("a strip")
 }
 
 /// A call every 200 ms, and a kill of S1 after one second.
@@ -104,7 +104,7 @@ fn the_timeout_drains_until_the_coordinator_suspects_the_server() {
     for milliseconds in (1_020..2_000).step_by(20) {
         let session = service("active-standby", r#""S1", "S2""#, milliseconds);
         let view = session.view();
-        let [killed, running] = [0, 1].map(|index| Countdown::of(&view.servers[index], &session, &view, true));
+        let [killed, running] = [0, 1].map(|index| Countdown::new(&view.servers[index], &session, &view, true));
         let is_draining = killed.and_then(|countdown| countdown.draining_length()).is_some();
         assert_eq!(is_draining, !view.servers[0].suspected, "{milliseconds} ms");
         assert!(running.is_some_and(|countdown| countdown.draining_length().is_none()));
@@ -126,7 +126,7 @@ fn three_reads_stand_in_line_at_one_server_or_go_to_three() {
 #[test]
 fn two_runs_share_a_scale_on_which_the_slower_one_is_longer() {
     let [queued, spread] = [["S1"; 3], ["S1", "S2", "S3"]].map(|servers| strip(&three_reads(servers, 1_000)));
-    let scale = Scale::of(&[&queued, &spread]);
+    let scale = Scale::from_strips(&[&queued, &spread]);
     let [slow, fast] = [&queued, &spread].map(|strip| scale.position(strip, strip.end()));
     assert!(slow <= 1.0 && (2.5..3.0).contains(&(slow / fast)), "{slow} {fast}");
     assert_eq!([scale.lanes(&queued), scale.lanes(&spread)], [3, 3]);

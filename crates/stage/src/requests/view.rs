@@ -29,7 +29,7 @@ pub fn draw(present: Option<&Strip>, comparison: &Comparison) -> Html {
     };
     let strips: Vec<&Strip> =
         [present, planned.as_ref(), earlier.as_ref().map(|run| &run.strip)].into_iter().flatten().collect();
-    let scale = Scale::of(&strips);
+    let scale = Scale::from_strips(&strips);
     let usual_title = || if measure.is_complete { "The client's requests" } else { "The latest requests" }.to_owned();
     let title = match earlier {
         Some(_) => titled("Now", title.as_deref()),

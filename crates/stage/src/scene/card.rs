@@ -130,7 +130,7 @@ impl<'a> Cards<'a> {
         }
     }
 
-    pub(super) fn of(&self, server: &ServerView) -> Card {
+    pub(super) fn card(&self, server: &ServerView) -> Card {
         let (role, is_leader) = self.role(server);
         let is_crowd = self.topology == Topology::Crowd;
         let (mut chips, more) = match self.featured {
@@ -211,7 +211,7 @@ impl<'a> Cards<'a> {
                 None
             } else {
                 // The lab draws the heartbeats themselves, and a bar on every server would only be clutter.
-                Countdown::of(server, self.session, self.view, self.detail.coordinator && !self.detail.is_full)
+                Countdown::new(server, self.session, self.view, self.detail.coordinator && !self.detail.is_full)
             },
             chips,
             changes: Vec::new(),
@@ -364,7 +364,7 @@ impl<'a> Cards<'a> {
         let durable = self.session.durable_copy(server.id, copy.file);
         let text =
             durable.and_then(|copy| copy.content.as_ref()).map_or_else(|| Some("nothing".to_owned()), short_text);
-        let excerpt = durable.and_then(|old| Excerpt::of(old.content.as_ref()?, std::slice::from_ref(&copy.content)));
+        let excerpt = durable.and_then(|old| Excerpt::new(old.content.as_ref()?, std::slice::from_ref(&copy.content)));
         let excerpt = excerpt.or_else(|| text.clone().map(Excerpt::whole));
         Some(Value {
             version: durable.map_or(Version(0), |copy| copy.version),
@@ -412,7 +412,7 @@ impl<'a> Cards<'a> {
             state != "corrupt" && remark != Some(SHARD_REMARK) && media_type(copy.content.bytes()).is_some();
         let content = if remark == Some(SHARD_REMARK) { None } else { Some(&copy.content) };
         Chip {
-            values: Value::of(self.session, self.view, server, copy.file, copy.version, content).into_iter().collect(),
+            values: Value::new(self.session, self.view, server, copy.file, copy.version, content).into_iter().collect(),
             versions: vec![copy.version.0],
             kind,
             remark: remark.map(str::to_owned),

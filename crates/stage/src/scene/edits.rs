@@ -27,19 +27,19 @@ fn delta_label(session: &Session, file: FileId, write: OperationId) -> Option<St
 }
 
 fn quoted(content: &Content, file: FileId, session: &Session, view: &View) -> Option<String> {
-    let excerpt = Excerpt::of(content, &recent_contents(file, session, view))?;
+    let excerpt = Excerpt::new(content, &recent_contents(file, session, view))?;
     Some(format!("“{}”", excerpt.within(LABEL_CHARACTERS)))
 }
 
 pub(super) fn replies(session: &Session, view: &View) -> Vec<(MessageId, Reply)> {
     let answers = view.messages.iter().filter(|message| message.kind == MessageKind::Answer).take(LABELS_LIMIT);
-    answers.filter_map(|message| Some((message.id, Reply::of(message, session, view)?))).collect()
+    answers.filter_map(|message| Some((message.id, Reply::new(message, session, view)?))).collect()
 }
 
 /// What requests, updates and replies carry. Only the servers of a CRDT send each other edits.
 pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String)> {
     let payload = |message: &MessageView| {
-        if let Some(Reply::Contents(file, content)) = Reply::of(message, session, view) {
+        if let Some(Reply::Contents(file, content)) = Reply::new(message, session, view) {
             return quoted(&content, file, session, view);
         }
         if !matches!(message.kind, MessageKind::Request | MessageKind::Update) {

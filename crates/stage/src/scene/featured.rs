@@ -43,7 +43,7 @@ pub struct Sets {
 impl Sets {
     /// The sets of a file's last quorum. They are empty once the stage has moved on to another operation.
     #[must_use]
-    pub fn of(file: &FileDescription, view: &View) -> Self {
+    pub fn new(file: &FileDescription, view: &View) -> Self {
         let write = file.last_write.as_ref();
         let read = file.last_read.as_ref().filter(|read| write.is_none_or(|write| write.at <= read.at));
         if !read.or(write).is_some_and(|quorum| is_on_screen(quorum, file.file, view)) {

@@ -29,7 +29,7 @@ impl Focus {
     ///
     /// None without an adjustable file, or if the scenario has one that the ring places.
     #[must_use]
-    pub fn of(session: &Session) -> Option<Self> {
+    pub fn from_session(session: &Session) -> Option<Self> {
         let scenario = session.scenario();
         let is_sharded = scenario.files.iter().any(|(.., placement)| matches!(placement, Placement::Ring { .. }));
         let first = || session.describe(session.world().files().next()?);

@@ -32,7 +32,7 @@ fn adjustable_files_are_drawn_like_the_files_of_one_group() {
 #[test]
 fn the_logs_are_those_of_the_file_that_the_client_writes() {
     let session = under("raft", "at-work");
-    let group = focus::consensus_view(&session, Focus::of(&session)).expect("the servers elect a leader");
+    let group = focus::consensus_view(&session, Focus::from_session(&session)).expect("the servers elect a leader");
     assert!(group.servers[0].log.iter().any(|entry| entry.label == "diary.txt v1"));
 }
 

@@ -31,7 +31,7 @@ pub(super) fn chip(session: &Session, view: &View, file: &FileDescription, serve
     let shown = merged.map_or(&holder.copies[..], std::slice::from_ref);
     let copies = shown.iter();
     let values =
-        copies.clone().map(|copy| Value::of(session, view, server.id, file.file, copy.version, copy.content.as_ref()));
+        copies.clone().map(|copy| Value::new(session, view, server.id, file.file, copy.version, copy.content.as_ref()));
     Some(Chip {
         versions: copies.map(|copy| copy.version.0).collect(),
         remark: remark(holder, shown),

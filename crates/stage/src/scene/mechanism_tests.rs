@@ -136,7 +136,7 @@ fn the_logs_of_figure_8_show_their_values_and_take_much_of_the_stage() {
     let second = rows.map(|row| if let Cell::Entry { summary, .. } = &row.cells[1] { summary.as_str() } else { "" });
     assert_eq!(second.collect::<Vec<_>>(), ["Meet at 6", "Meet at 6", "Meet at 6", "", "Meet at 7"]);
     for stage in STAGES {
-        let Layout { logs: Some(logs), bounds, .. } = Layout::new(&Input::of(&scene, stage, &Adjustments::default()))
+        let Layout { logs: Some(logs), bounds, .. } = Layout::new(&Input::new(&scene, stage, &Adjustments::default()))
         else {
             panic!("no logs")
         };
@@ -162,7 +162,7 @@ fn a_decision_is_named_beside_its_server_only_for_a_while() {
 #[test]
 fn two_or_three_servers_are_enlarged_on_a_laptop() {
     for slug in ["sites-counter", "updates-and-acks", "active-standby", "quorum-overlap"] {
-        let layout = Layout::new(&Input::of(&story(&at(slug, 0)), STAGES[0], &Adjustments::default()));
+        let layout = Layout::new(&Input::new(&story(&at(slug, 0)), STAGES[0], &Adjustments::default()));
         assert!(layout.nodes[0].rect.width * layout.scale > 300.0, "{slug}");
     }
 }

@@ -20,7 +20,7 @@ pub(super) fn add(
     let is_crowd = scene.topology == Topology::Crowd;
     let has_logs = !is_crowd || scene.focus.is_some() || !has_several_groups(view);
     let group = if has_logs { focus::consensus_view(session, scene.focus) } else { None };
-    scene.logs = group.as_ref().map(|group| Logs::of(group, session));
+    scene.logs = group.as_ref().map(|group| Logs::new(group, session));
     if is_crowd {
         return;
     }
@@ -30,8 +30,8 @@ pub(super) fn add(
         mark_uncommitted(scene, group);
     }
     if let Some(file) = featured {
-        scene.rebuilt = Rebuilt::of(session, view, file, before.and_then(|before| before.rebuilt.as_ref()));
-        scene.sets = (scene.topology == Topology::Column).then(|| Sets::of(file, view));
+        scene.rebuilt = Rebuilt::new(session, view, file, before.and_then(|before| before.rebuilt.as_ref()));
+        scene.sets = (scene.topology == Topology::Column).then(|| Sets::new(file, view));
     }
     scene.panels = Panel::all(session, view, before.map_or(&[], |before| &before.panels));
     // The window's panel draws the queue itself.

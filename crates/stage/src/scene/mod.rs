@@ -133,13 +133,13 @@ impl Scene {
     /// The scene of a session's present view. What the view leaves open stays as in the scene `before`, such as the
     /// arrangement while every server is down.
     #[must_use]
-    pub fn of(session: &Session, view: &View, detail: Detail, before: Option<&Self>) -> Self {
-        let focus = Focus::of(session);
+    pub fn new(session: &Session, view: &View, detail: Detail, before: Option<&Self>) -> Self {
+        let focus = Focus::from_session(session);
         let view = &*focused(view, focus);
         // No copy shows that a file without replicas is placed by the ring.
         let is_sharded =
             session.scenario().files.iter().any(|(.., placement)| *placement == Placement::Ring { factor: 1 });
-        let topology = Topology::of(
+        let topology = Topology::new(
             view,
             focus,
             if is_sharded { Some(Topology::Mesh) } else { before.map(|before| before.topology) },
@@ -160,7 +160,7 @@ impl Scene {
             focus,
             hub,
             chain: if topology == Topology::Line { chain(view, hub) } else { Vec::new() },
-            cards: view.servers.iter().map(|server| cards.of(server)).collect(),
+            cards: view.servers.iter().map(|server| cards.card(server)).collect(),
             clients: clients(session, view, topology, detail, &names),
             coordinators,
             zones: if detail.zones || is_crowd { Zone::all(view, is_crowd) } else { Vec::new() },
@@ -168,13 +168,13 @@ impl Scene {
             partitions: if is_crowd { Vec::new() } else { partition::partitions(view) },
             payloads: edits::payloads(session, view),
             replies: if is_crowd { Vec::new() } else { edits::replies(session, view) },
-            requests: Strip::of(session, view),
+            requests: Strip::new(session, view),
             queues: if is_crowd { Vec::new() } else { ServiceQueue::all(session, view) },
             annotations: Vec::new(),
             waiting: if is_crowd {
                 None
             } else {
-                view.servers.iter().find_map(|server| Waiting::of(server, session, view))
+                view.servers.iter().find_map(|server| Waiting::new(server, session, view))
             },
             logs: None,
             sets: None,
@@ -330,7 +330,7 @@ fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, n
             ends.contains(&NodeId::Client(id)) && ends.iter().any(|end| matches!(end, NodeId::Server(_)))
         });
         let has_own_box = others == 0 || index == 0;
-        let outcome = if has_own_box { Outcome::of(id, session, view, detail.is_full) } else { None };
+        let outcome = if has_own_box { Outcome::new(id, session, view, detail.is_full) } else { None };
         let has_one_server = has_own_box && matches!(topology, Topology::Fan | Topology::Ring);
         let uses = if has_one_server {
             links::used_server(id, session, view)

@@ -57,7 +57,7 @@ impl Outcome {
     /// The outcome of a client's last operation since the start of the run, unless it is outdated. If the client
     /// `is_busy`, an operation that has only just begun doesn't count.
     #[must_use]
-    pub fn of(client: ClientId, session: &Session, view: &View, is_busy: bool) -> Option<Self> {
+    pub fn new(client: ClientId, session: &Session, view: &View, is_busy: bool) -> Option<Self> {
         let own = || view.operations.iter().rev().filter(|one| one.client == client && one.started >= session.start());
         let settings = session.settings().clients.get(usize::from(client.0).wrapping_sub(1));
         let is_busy = is_busy || settings.is_some_and(|settings| settings.workload.is_some());

@@ -71,7 +71,7 @@ pub struct Rebuilt {
 
 impl Rebuilt {
     /// None unless the file is erasure-coded.
-    pub(super) fn of(session: &Session, view: &View, file: &FileDescription, before: Option<&Self>) -> Option<Self> {
+    pub(super) fn new(session: &Session, view: &View, file: &FileDescription, before: Option<&Self>) -> Option<Self> {
         let (data, all) = file.protocol.shards_needed().zip(file.protocol.servers())?;
         let name = session.file_name(file.file);
         let row = view.ledger.rows.iter().find(|row| row.file == file.file);

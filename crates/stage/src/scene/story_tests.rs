@@ -82,7 +82,7 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
         faults.extend(hidden.map(|condition| format!("{place} doesn't show {condition:?}")));
         faults.extend(drawn_as_good(session, scene).map(|fault| format!("{place}: {fault}")));
         for stage in STAGES {
-            let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
+            let layout = Layout::new(&Input::new(scene, stage, &Adjustments::default()));
             let callouts = layout.callouts(scene, &[], &layout.walls(scene));
             let outcomes = scene.clients.iter().filter(|client| client.outcome.is_some() && scene.rebuilt.is_none());
             if outcomes.count() > callouts.len() && scene.topology != Topology::Crowd {
@@ -135,12 +135,12 @@ fn a_phone_shows_the_copies_that_a_step_is_about_and_each_result_beside_its_clie
         let view = session.view();
         for (width, height) in PHONES {
             let stage = (width, height - if scene.requests.is_some() { REQUESTS_HEIGHT } else { 0.0 });
-            let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
+            let layout = Layout::new(&Input::new(scene, stage, &Adjustments::default()));
             let mut report = |fault: String| faults.push(format!("{place} {fault} on {stage:?}"));
             // A ring's logs show the copies, and a crowd has none.
             let has_chips = !matches!(scene.topology, Topology::Ring | Topology::Crowd);
             for (card, server) in scene.cards.iter().zip(&view.servers).filter(|_| has_chips) {
-                let shown = ShownCopies::of(card, layout.node(card.id.into()).unwrap(), true);
+                let shown = ShownCopies::new(card, layout.node(card.id.into()).unwrap(), true);
                 let drawn: Vec<&Chip> = shown.named.iter().chain(shown.small).chain(shown.on_rim).collect();
                 for copy in &server.copies {
                     let is_subject = step.highlight.contains(&Highlight::File(copy.name.clone()));
@@ -314,7 +314,7 @@ fn only_sites_that_can_no_longer_agree_are_marked_as_diverged() {
 #[test]
 fn a_narrow_result_takes_a_second_line_where_there_is_room() {
     let scene = story(&at("sites-lost-update", 900));
-    let layout = Layout::new(&Input::of(&scene, STAGES[2], &Adjustments::default()));
+    let layout = Layout::new(&Input::new(&scene, STAGES[2], &Adjustments::default()));
     let callouts = layout.callouts(&scene, &[], &layout.walls(&scene));
     assert!(callouts[0].subject == crate::layout::Subject::Wrapped && callouts[0].rect.height > 35.0);
 }
@@ -344,7 +344,7 @@ fn a_question_is_not_answered_by_the_picture() {
 #[test]
 fn the_sides_of_a_ring_are_together_and_an_overwritten_entry_is_marked() {
     let scene = story(&at("raft-membership-bug", 1_400));
-    let layout = Layout::new(&Input::of(&scene, STAGES[0], &Adjustments::default()));
+    let layout = Layout::new(&Input::new(&scene, STAGES[0], &Adjustments::default()));
     assert_eq!(layout.wall(&scene.partitions[0]).len(), 1);
     let notes = |milliseconds| story(&at("raft-figure-8", milliseconds)).cards[1].notes.clone();
     assert_eq!((notes(2_200), notes(2_950)), (Vec::new(), vec!["#2 overwritten".to_owned()]));
@@ -363,7 +363,7 @@ fn a_partition_is_a_wall_without_cut_links_and_a_client_is_beside_its_server() {
     assert!(scene.partitions.len() == 1 && scene.links.iter().all(|link| link.state != "cut"), "{:?}", scene.links);
     let scene = story(&at("stale-reads", 0));
     for stage in STAGES {
-        let layout = Layout::new(&Input::of(&scene, stage, &Adjustments::default()));
+        let layout = Layout::new(&Input::new(&scene, stage, &Adjustments::default()));
         let length = |server| layout.route(NodeId::Client(ClientId(2)), ServerId(server).into()).unwrap().length();
         assert!(length(3) < length(1).min(length(2)), "{stage:?}");
     }

@@ -13,11 +13,11 @@ pub(super) fn at(slug: &str, milliseconds: u64) -> Session {
 }
 
 pub(super) fn full(session: &Session) -> Scene {
-    Scene::of(session, &session.view(), Detail::FULL, None)
+    Scene::new(session, &session.view(), Detail::FULL, None)
 }
 
 pub(super) fn story(session: &Session) -> Scene {
-    Scene::of(session, &session.view(), Detail::for_story(session), None)
+    Scene::new(session, &session.view(), Detail::for_story(session), None)
 }
 
 pub(super) fn roles(scene: &Scene) -> String {
@@ -91,7 +91,7 @@ fn a_killed_server_shows_only_the_files_that_it_could_have_had() {
 fn a_story_shows_zones_and_the_coordinator_only_if_it_is_about_them() {
     let parts = |slug: &str| {
         let session = at(slug, 0);
-        let scene = Scene::of(&session, &session.view(), Detail::for_story(&session), None);
+        let scene = Scene::new(&session, &session.view(), Detail::for_story(&session), None);
         (scene.zones.len(), scene.coordinators.len())
     };
     assert_eq!(parts("first-look"), (0, 0));
@@ -108,7 +108,7 @@ fn heartbeats_are_drawn_only_with_the_coordinator() {
             break found;
         }
     };
-    let draws = |detail| Scene::of(&session, &session.view(), detail, None).draws(&heartbeat);
+    let draws = |detail| Scene::new(&session, &session.view(), detail, None).draws(&heartbeat);
     assert!(draws(Detail::for_story(&session)) && !draws(Detail::default()));
 }
 
@@ -128,7 +128,7 @@ fn a_crowd_counts_the_servers_of_each_zone() {
 fn a_server_that_rejoins_a_chain_is_placed_last() {
     let scene = full(&at("chain-gap", 2_500));
     assert_eq!(scene.chain, [1, 3, 2].map(ServerId));
-    let layout = Layout::new(&Input::of(&scene, (1_300.0, 470.0), &Adjustments::default()));
+    let layout = Layout::new(&Input::new(&scene, (1_300.0, 470.0), &Adjustments::default()));
     let [head, middle, tail] = [1, 3, 2].map(|id| layout.node(ServerId(id).into()).expect("a server").rect.x);
     assert!(head < middle && middle < tail);
 }
@@ -198,7 +198,7 @@ fn a_queued_update_is_drawn_next_to_its_primary() {
         let queue = scene.waiting.as_ref().and_then(|waiting| waiting.queue.as_ref()).expect("the second write waits");
         assert_eq!((queue.label.as_str(), queue.more), ("“Meet at 7”", 0));
         for size in [(1_300.0, 470.0), (680.0, 260.0), (370.0, 420.0)] {
-            let layout = Layout::new(&Input::of(&scene, size, &Adjustments::default()));
+            let layout = Layout::new(&Input::new(&scene, size, &Adjustments::default()));
             let place = layout.waiting(&scene).expect("a place");
             let card = layout.node(ServerId(1).into()).expect("the primary").rect;
             assert!(place.has_queue && layout.is_free(&place.rect), "{size:?}");
@@ -218,7 +218,7 @@ fn servers_keep_their_places_at_a_failover() {
         let after = story(&session);
         assert_ne!(before.hub, after.hub);
         for stage in [(374.0, 230.0), (800.0, 450.0)] {
-            let places = |scene: &Scene| Layout::new(&Input::of(scene, stage, &Adjustments::default())).nodes;
+            let places = |scene: &Scene| Layout::new(&Input::new(scene, stage, &Adjustments::default())).nodes;
             assert_eq!(places(&before), places(&after));
         }
     }

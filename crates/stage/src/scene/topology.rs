@@ -32,7 +32,7 @@ pub enum Topology {
 
 impl Topology {
     /// A mesh stays one while no server has a copy to show it.
-    pub(super) fn of(view: &View, focus: Option<Focus>, before: Option<Self>) -> Self {
+    pub(super) fn new(view: &View, focus: Option<Focus>, before: Option<Self>) -> Self {
         match view.policy.description().layout() {
             _ if view.servers.len() > FIGURE_SERVERS_LIMIT => Self::Crowd,
             _ if is_service(view) => Self::Pair,
@@ -42,7 +42,7 @@ impl Topology {
             _ if focus.is_none() && (before == Some(Self::Mesh) || has_several_groups(view)) => Self::Mesh,
             Layout::Ring => Self::Ring,
             Layout::Line => Self::Line,
-            _ => Self::Fan,
+            Layout::Fan => Self::Fan,
         }
     }
 

@@ -33,7 +33,7 @@ pub(super) fn is_shown(session: &Session, part: StagePart) -> bool {
 
 impl Value {
     /// None if the scenario shows nothing of it besides its version.
-    pub(super) fn of(
+    pub(super) fn new(
         session: &Session,
         view: &View,
         server: ServerId,
@@ -50,7 +50,7 @@ impl Value {
         let timestamp = timestamp.flatten();
         let timestamp = timestamp.map(|at| if is_initial() { "start".to_owned() } else { since_start(session, at) });
         let excerpt = content.filter(|_| text.is_some() && !is_list);
-        let excerpt = excerpt.and_then(|content| Excerpt::of(content, &recent_contents(file, session, view)));
+        let excerpt = excerpt.and_then(|content| Excerpt::new(content, &recent_contents(file, session, view)));
         let excerpt = excerpt.or_else(|| text.clone().map(Excerpt::whole));
         (text.is_some() || timestamp.is_some()).then_some(Self { version, text, excerpt, is_list, timestamp })
     }

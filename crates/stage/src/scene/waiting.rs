@@ -32,7 +32,7 @@ pub struct Queue {
 }
 
 impl Waiting {
-    pub(super) fn of(server: &ServerView, session: &Session, view: &View) -> Option<Self> {
+    pub(super) fn new(server: &ServerView, session: &Session, view: &View) -> Option<Self> {
         if server.status != ServerStatus::Up || server.station.is_some() {
             return None;
         }
@@ -49,13 +49,13 @@ impl Waiting {
         };
         let what = if waiting.queued > 0 { "The next update" } else { "The write" };
         let text = session.reword(format!("{what} waits for {acks}."));
-        let queue = if waiting.queued > 0 { Queue::of(server.id, session, view) } else { None };
+        let queue = if waiting.queued > 0 { Queue::new(server.id, session, view) } else { None };
         Some(Self { server: server.id, text, queue })
     }
 }
 
 impl Queue {
-    fn of(server: ServerId, session: &Session, view: &View) -> Option<Self> {
+    fn new(server: ServerId, session: &Session, view: &View) -> Option<Self> {
         let queued = session.window(server)?.queued;
         let file = *queued.first()?;
         let text = first_queued_write(&queued, session, view)

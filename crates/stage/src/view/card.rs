@@ -229,7 +229,7 @@ fn summary(card: &Card) -> Html {
 
 fn copies(props: &Props) -> Html {
     let Props { card, node, .. } = props;
-    let shown = ShownCopies::of(card, node, props.button.is_some());
+    let shown = ShownCopies::new(card, node, props.button.is_some());
     let ShownCopies { rows, room, named, ref small, .. } = shown;
     // A card without the featured file would otherwise look empty.
     let has_free_row = rows > 0 && card.chips.is_empty() && card.changes.is_empty();

@@ -83,7 +83,7 @@ impl Stage {
 
     /// Lays the scene out, if it needs another layout than before.
     pub fn prepare(&mut self, scene: &Scene, adjustments: &Adjustments) {
-        let input = Input::of(scene, self.size, adjustments);
+        let input = Input::new(scene, self.size, adjustments);
         if self.size.0.min(self.size.1) < 1.0 {
             self.layout = None;
         } else if self.layout.as_ref().is_none_or(|(known, _)| *known != input) {
@@ -197,7 +197,7 @@ impl Stage {
             }
             let route = layout.route(message.from, message.to)?;
             // With reduced motion it rests on its link.
-            let from = |rests| Flight::of(message, &route, traffic.now, rests).at.distance(click);
+            let from = |rests| Flight::new(message, &route, traffic.now, rests).at.distance(click);
             Some((from(false).min(from(true) + REACH / 2.0), message))
         };
         let near = traffic.messages.iter().filter_map(distance).filter(|(distance, _)| *distance < REACH);

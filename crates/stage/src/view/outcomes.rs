@@ -21,7 +21,7 @@ pub(super) fn draw(scene: &Scene, callouts: &[Callout]) -> Html {
         Some(html! {
             <div key={client.id.0} class={classes!("told", outcome.tone, loss, subject, callout.is_large.then_some("large"))}
                 data-testid={format!("told-{}", client.id)} data-box={data_box(callout.rect)}>
-                <b dir="auto">{ Excerpt::of_label(&outcome.subject).draw() }</b>
+                <b dir="auto">{ Excerpt::from_label(&outcome.subject).draw() }</b>
                 <span>{ outcome.status.clone() }</span>
                 if callout.has_source && let Some(source) = outcome.source.clone() { <small>{ source }</small> }
                 if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }

@@ -42,10 +42,10 @@ pub(super) struct Layer {
 
 impl Layer {
     pub fn base(file: &File) -> Self {
-        Self::of(file, Rank::Base)
+        Self::new(file, Rank::Base)
     }
 
-    pub fn of(file: &File, rank: Rank) -> Self {
+    pub fn new(file: &File, rank: Rank) -> Self {
         Self { precedence: Precedence { rank, priority: file.priority }, root: file.index }
     }
 }
@@ -58,7 +58,7 @@ struct Position {
 }
 
 impl Position {
-    fn of(place: Place) -> Self {
+    fn from_place(place: Place) -> Self {
         Self { file: place.source.origin, line: place.line }
     }
 }
@@ -157,7 +157,7 @@ impl<'a> Collector<'a> {
 
     /// Warns of input that may change the answer, but was not used. A value for `setting` makes up for it.
     pub fn gap(&mut self, place: Place, sentence: &str, setting: Option<&'static str>) {
-        self.gap_positions.push(Position::of(place));
+        self.gap_positions.push(Position::from_place(place));
         self.add_gap(format!("{place}: {sentence}"), setting);
     }
 
@@ -196,17 +196,17 @@ impl<'a> Collector<'a> {
     }
 
     pub fn has_gap_at(&self, place: Place) -> bool {
-        self.gap_positions.contains(&Position::of(place))
+        self.gap_positions.contains(&Position::from_place(place))
     }
 
     pub fn keys_at(&self, place: Place) -> &[Key] {
-        self.keys.get(&Position::of(place)).map_or(&[], Vec::as_slice)
+        self.keys.get(&Position::from_place(place)).map_or(&[], Vec::as_slice)
     }
 
     fn list(&mut self, place: Place, key: &'static str, value: Option<String>, support: Support, reason: &str) {
         let key =
             Key { file: place.source.name.clone(), line: place.line, key, value, support, reason: reason.to_owned() };
-        self.keys.entry(Position::of(place)).or_default().push(key);
+        self.keys.entry(Position::from_place(place)).or_default().push(key);
     }
 
     pub fn ignore(&mut self, place: Place, name: &'static str, reason: &str) {

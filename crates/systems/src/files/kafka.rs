@@ -209,7 +209,7 @@ fn add<'a>(property: &Property<'a>, role: Role, collector: &mut Collector<'a>) -
             let alias = collector.setting(name).and_then(|setting| setting.names().last()).unwrap_or(name);
             collector.no_effect(place, alias, &format!("A broker calls it {name}."));
         }
-        _ => collector.add(place, Layer::of(place.file, rank), name, value)?,
+        _ => collector.add(place, Layer::new(place.file, rank), name, value)?,
     }
     Ok(())
 }

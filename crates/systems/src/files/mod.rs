@@ -68,7 +68,7 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
     check_size(files, system)?;
     let given = files.iter().enumerate().map(|(index, (name, text))| File::new(index, name, text));
     let given = given.collect::<Result<Vec<File>, FileError>>()?;
-    let layers = Layers::of(&given)?;
+    let layers = Layers::from_given(&given)?;
     let inputs = layers.replace_in(&given);
     let mut own = Vec::new();
     let mut extracts = Vec::new();

@@ -47,7 +47,7 @@ struct Section {
 }
 
 impl Section {
-    fn of(setting: &Setting) -> Self {
+    fn from_setting(setting: &Setting) -> Self {
         match setting.name {
             "recovery_min_apply_delay" => {
                 Self { path: "postgresql/recovery_conf/", advice: "It belongs under postgresql.recovery_conf." }
@@ -168,14 +168,14 @@ fn add_other<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut C
         (_, "archive_command" | "archive_library") if section != "postgresql/parameters/" => return Ok(()),
         _ => {}
     }
-    collector.add(place, Layer::of(place.file, scope.rank()), key, text)
+    collector.add(place, Layer::new(place.file, scope.rank()), key, text)
 }
 
 fn add<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collector<'a>) -> Result<(), FileError> {
     let Some(setting) = collector.setting(&pair.key) else { return add_other(pair, scope, section, collector) };
     let place = pair.place;
     let name = setting.name;
-    let expected = Section::of(setting);
+    let expected = Section::from_setting(setting);
     if scope == Scope::Superseded {
         collector.ignore(place, name, "The dynamic configuration has replaced bootstrap.dcs.");
     } else if section != expected.path || (scope == Scope::Local && expected.path.is_empty()) {
@@ -189,7 +189,7 @@ fn add<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collect
         }
         // The current name wins over master_start_timeout, in any order.
         let rank = if pair.key.starts_with("master_") { Rank::Base } else { scope.rank() };
-        collector.add(place, Layer::of(place.file, rank), name, replacement.unwrap_or(text))?;
+        collector.add(place, Layer::new(place.file, rank), name, replacement.unwrap_or(text))?;
     } else {
         collector.no_effect(place, name, "It has no value.");
     }

@@ -29,7 +29,7 @@ pub(super) fn collect<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>)
         if !is_auto {
             main_files.push(root);
         }
-        let layer = Layer::of(root, if is_auto { Rank::AlterSystem } else { Rank::Base });
+        let layer = Layer::new(root, if is_auto { Rank::AlterSystem } else { Rank::Base });
         for line in directives {
             if let Some(setting) = collector.setting(&line.key).filter(|setting| setting.source == Source::Patroni) {
                 return Err(line.place.error(format!("`{}` belongs in Patroni's configuration", setting.name)));

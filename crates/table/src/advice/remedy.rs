@@ -23,7 +23,7 @@ impl Recommendation {
         Self { reason, label: intervention.to_string(), command }
     }
 
-    pub(super) fn of_engine(mut advice: world::Advice) -> Self {
+    pub(super) fn from_advice(mut advice: world::Advice) -> Self {
         let command = advice.command();
         advice.file = short_name(&advice.file);
         Self::new(advice.reason(), advice.intervention, command)
@@ -35,13 +35,13 @@ pub fn most_urgent(session: &Session, view: &View) -> Option<Recommendation> {
     let stored = view.ledger.rows.iter().filter(|row| row.verdict.is_intact() && row.verdict != Verdict::Deleted);
     let adjustable = stored.filter(|row| session.world().is_adjustable(row.file));
     let all = adjustable.filter_map(|row| session.advice(row.file));
-    all.min_by_key(|advice| !advice.blocker.stops_requests()).map(Recommendation::of_engine)
+    all.min_by_key(|advice| !advice.blocker.stops_requests()).map(Recommendation::from_advice)
 }
 
 /// The first step against a service's outage or overload.
-pub fn of_services(verdicts: &Verdicts) -> Option<Recommendation> {
+pub fn service_recommendation(verdicts: &Verdicts) -> Option<Recommendation> {
     let steps = verdicts.all().iter().map(|verdict| &verdict.cure).find(|steps| !steps.is_empty())?;
-    let mut remedy = Recommendation::of_engine(steps[0].clone());
+    let mut remedy = Recommendation::from_advice(steps[0].clone());
     if steps.len() > 1 {
         remedy.reason = format!("{} The fix takes {} steps, and this is the first.", remedy.reason, steps.len());
     }

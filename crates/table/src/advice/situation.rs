@@ -33,7 +33,7 @@ pub struct Situation<'a> {
 
 impl<'a> Situation<'a> {
     /// A cluster without a loss that the visitor could take back.
-    pub fn of(session: &'a Session, view: &'a View, grid: &'a Grid, is_at_rest: bool) -> Self {
+    pub fn new(session: &'a Session, view: &'a View, grid: &'a Grid, is_at_rest: bool) -> Self {
         Self { session, view, grid, is_at_rest, loss: None, rescue: None, can_undo: false, monitor: None }
     }
 
@@ -153,13 +153,13 @@ impl<'a> Situation<'a> {
     fn advice_of_engine(&self, row: &FileRow) -> Option<Advice> {
         let advice = self.session.advice(row.file)?;
         let intervention = advice.intervention;
-        let Recommendation { reason, label, command } = Recommendation::of_engine(advice);
+        let Recommendation { reason, label, command } = Recommendation::from_advice(advice);
         Some(match intervention {
             Intervention::Promote(server, risk) | Intervention::ForceConfiguration(server, risk) => {
                 let in_brief = match risk {
                     TakeoverRisk::InSync => format!("{server} is in sync, and can take over."),
                     TakeoverRisk::Outdated => format!("{server} lacks the latest version."),
-                    _ => format!("{server} may lack the latest version."),
+                    TakeoverRisk::Unconfirmed => format!("{server} may lack the latest version."),
                 };
                 let risk = reason.rsplit_once(". ").map_or(&*reason, |(_, risk)| risk).to_owned();
                 Advice::offer("", label, command).worded(vec![reason, risk, in_brief])
@@ -270,7 +270,7 @@ impl<'a> Situation<'a> {
         let advice = if let Some(advice) = self.complete_write_quorum(row) {
             advice
         } else if self.has_staying_server() {
-            let preview = RestorePreview::of(self.view, self.grid, Some(row.file));
+            let preview = RestorePreview::new(self.view, self.grid, Some(row.file));
             Advice::with_step("", preview.label(), Step::Restore(row.file)).pointing_at(preview.command())
         } else {
             let reason = "A restore needs a running server.";

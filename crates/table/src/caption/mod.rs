@@ -60,7 +60,7 @@ impl Caption {
     }
 
     /// The text of a step of a story.
-    pub fn of_step(step: &StoryStep) -> Self {
+    pub fn from_step(step: &StoryStep) -> Self {
         let part = |(is_bold, text): &(bool, String)| (if *is_bold { Tone::Strong } else { Tone::Plain }, text.clone());
         Self { topic: Topic::Step, parts: step.parts.iter().map(part).collect(), claims: Vec::new() }
     }

@@ -42,7 +42,7 @@ pub enum ServiceFact {
 }
 
 impl ServiceFact {
-    pub fn of(service: &Service, verdict: &Verdict, session: &Session) -> Self {
+    pub fn new(service: &Service, verdict: &Verdict, session: &Session) -> Self {
         let active = service.servers(InstanceState::Active);
         let standbys = service.servers(InstanceState::Standby);
         match &verdict.outage {

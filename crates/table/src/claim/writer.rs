@@ -102,7 +102,7 @@ impl<'a> Writer<'a> {
     fn services(&mut self, verdicts: &Verdicts) {
         for (index, service) in self.grid.services.iter().enumerate() {
             let Some(verdict) = verdicts.get(&service.name) else { continue };
-            let fact = ServiceFact::of(service, verdict, self.session);
+            let fact = ServiceFact::new(service, verdict, self.session);
             let is_idle = matches!(fact, ServiceFact::Runs { .. }) && (index > 0 || self.claims.len() > 1);
             if !is_idle {
                 self.claims.push(TableClaim::OfService(service.name.clone(), fact));

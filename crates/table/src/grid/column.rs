@@ -39,7 +39,7 @@ pub struct Column {
 }
 
 impl Column {
-    pub(super) fn of(server: &ServerView, session: &Session) -> Self {
+    pub(super) fn new(server: &ServerView, session: &Session) -> Self {
         let state = match server.status {
             ServerStatus::Up => ServerState::Running,
             ServerStatus::Paused => ServerState::Paused,

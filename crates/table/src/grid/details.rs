@@ -43,7 +43,7 @@ pub(super) fn columns(session: &Session, view: &View) -> Vec<Column> {
     let walls = partitions(view).into_iter().filter(|partition| partition.effect == CUT_OFF);
     let cut_off: Vec<NodeId> = walls.flat_map(|partition| partition.side).collect();
     let column = |server: &ServerView| {
-        let mut column = Column::of(server, session);
+        let mut column = Column::new(server, session);
         if column.is_running() && cut_off.contains(&server.id.into()) {
             column.state = ServerState::CutOff;
         }

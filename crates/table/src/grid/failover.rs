@@ -51,7 +51,7 @@ impl Failover {
         if !grid.columns.iter().any(|column| is_away(column.id)) {
             return Vec::new();
         }
-        let mut of_files: Vec<Self> = grid.files().filter_map(|row| Self::of(row, session, view)).collect();
+        let mut of_files: Vec<Self> = grid.files().filter_map(|row| Self::new(row, session, view)).collect();
         of_files.retain(|failover| is_away(failover.old));
         let mut all: Vec<Self> = Vec::new();
         for failover in &of_files {
@@ -68,7 +68,8 @@ impl Failover {
         let pending: Vec<ServerId> =
             grid.failovers.iter().filter(|one| one.successor().is_none()).map(|one| one.old).collect();
         for row in grid.rows.iter_mut().filter(|row| !pending.is_empty() && row.protocol.has_appointed_leader()) {
-            if Self::of(row, session, view).is_some_and(|own| own.successor().is_some() && pending.contains(&own.old)) {
+            if Self::new(row, session, view).is_some_and(|own| own.successor().is_some() && pending.contains(&own.old))
+            {
                 let row = Rc::make_mut(row);
                 row.primary = None;
                 row.is_failing_over = true;
@@ -76,7 +77,7 @@ impl Failover {
         }
     }
 
-    fn of(row: &FileRow, session: &Session, view: &View) -> Option<Self> {
+    fn new(row: &FileRow, session: &Session, view: &View) -> Option<Self> {
         let group = session.world().group_of(row.file)?;
         let mut appointments = appointments(group, session);
         let Appointment { server, at } = appointments.next()?;

@@ -98,10 +98,10 @@ impl Grid {
     }
 
     pub fn now(session: &Session) -> Self {
-        Self::of(session, &session.view())
+        Self::new(session, &session.view())
     }
 
-    pub fn of(session: &Session, view: &View) -> Self {
+    pub fn new(session: &Session, view: &View) -> Self {
         let columns = details::columns(session, view);
         let has_column = |backup: &BackupView| backup.point.is_some() || was_destroyed(backup, session);
         let backup =
@@ -112,8 +112,11 @@ impl Grid {
                 kept.is_some_and(|(_, version, content)| row.is_newer_than(*version, content, session, view));
             Rc::new(FileRow { backup: kept.map(|(.., content)| content.clone()), is_backup_older, ..row })
         };
-        let rows =
-            entries(view).iter().filter_map(|row| FileRow::of(row, &columns, session, view)).map(with_backup).collect();
+        let rows = entries(view)
+            .iter()
+            .filter_map(|row| FileRow::new(row, &columns, session, view))
+            .map(with_backup)
+            .collect();
         let skipped_by_backup = backup.as_ref().map_or_default(|backup| backup.missing.clone());
         let backup_delay = backup.as_ref().and_then(|backup| backup.settings.delay);
         let backup_place = backup.as_ref().map(|backup| backup.settings.place);
@@ -123,7 +126,7 @@ impl Grid {
             columns,
             services: Vec::new(),
             rows,
-            write_rules: WriteRules::of(session),
+            write_rules: WriteRules::from_session(session),
             backup_time,
             backup_delay,
             backup_place,
@@ -139,7 +142,7 @@ impl Grid {
         Failover::hold_back(&mut grid, session, view);
         let described =
             view.services.iter().filter_map(|one| Some((session.world().describe_service(&one.name)?, one)));
-        grid.services = described.map(|(service, one)| Service::of(service, one, view, &grid)).collect();
+        grid.services = described.map(|(service, one)| Service::new(service, one, view, &grid)).collect();
         details::add(&mut grid, session, view);
         grid.cut_lanes = cuts::cut_lanes(&grid, session, view);
         grid

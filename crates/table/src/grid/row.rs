@@ -134,7 +134,7 @@ pub struct FileRow {
 }
 
 impl FileRow {
-    pub(super) fn of(entry: &LedgerRow, columns: &[Column], session: &Session, view: &View) -> Option<Self> {
+    pub(super) fn new(entry: &LedgerRow, columns: &[Column], session: &Session, view: &View) -> Option<Self> {
         let description = session.describe(entry.file)?;
         let group = view.coordinator.groups.iter().find(|group| group.id == description.group);
         let state_of =

@@ -81,7 +81,7 @@ fn instance_state(column: &Column, service: &ServiceDescription, duties: &Servic
 }
 
 impl Service {
-    pub(super) fn of(service: ServiceDescription, duties: &ServiceView, view: &View, grid: &Grid) -> Self {
+    pub(super) fn new(service: ServiceDescription, duties: &ServiceView, view: &View, grid: &Grid) -> Self {
         let instance =
             |column: &Column| Instance { server: column.id, state: instance_state(column, &service, duties, view) };
         let instances: Vec<Instance> = grid.columns.iter().map(instance).collect();

@@ -34,7 +34,7 @@ pub fn is_toggle(command: &Command) -> bool {
 
 impl WriteRules {
     /// None under a protocol that has no such switch.
-    pub(super) fn of(session: &Session) -> Option<Self> {
+    pub(super) fn from_session(session: &Session) -> Option<Self> {
         let policy = &session.settings().policy;
         let original = &session.scenario().settings.policy;
         if policy.files != Policy::default().files {

@@ -21,13 +21,19 @@ pub struct UndoState {
     pub rescue: Option<Rescue>,
 }
 
-pub(super) fn of(session: &Session, view: &View, grid: &Grid, monitor: Option<&Monitor>, undo: &UndoState) -> Advice {
+pub(super) fn advice(
+    session: &Session,
+    view: &View,
+    grid: &Grid,
+    monitor: Option<&Monitor>,
+    undo: &UndoState,
+) -> Advice {
     let loss = if undo.undoes_kill { last_loss(session, grid) } else { None };
     let situation = Situation {
         loss: loss.as_ref(),
         rescue: undo.rescue.as_ref(),
         monitor,
-        ..Situation::of(session, view, grid, is_at_rest(session, view))
+        ..Situation::new(session, view, grid, is_at_rest(session, view))
     };
     let advice = if situation.is_replay() {
         Advice::with_step("An action now starts a new branch.", "Back to now", Step::BackToNow)

@@ -4,7 +4,7 @@ use replicarium_engine::replication::{Description, Property, Quorums};
 
 use crate::grid::Grid;
 
-pub(super) fn of(grid: &Grid, protocol: Description) -> Option<String> {
+pub(super) fn legend(grid: &Grid, protocol: Description) -> Option<String> {
     if let Some(needed) = protocol.shards_needed() {
         return Some(format!(
             "A file is cut into data shards, plus parity. Any {needed} of its shards can rebuild it."

@@ -96,9 +96,9 @@ impl Table {
             .or_else(|| advice.meant.as_ref().and_then(row_of))
             .map(|row| row.file);
         let transfers = Transfer::all(&messages, &grid, session, view);
-        let acks = view.servers.iter().filter_map(|server| AckPanel::of(server, session, view)).collect();
+        let acks = view.servers.iter().filter_map(|server| AckPanel::new(server, session, view)).collect();
         let waits = Wait::all(session, view);
-        let results = ClientResult::of_last_read(session, view).into_iter().collect();
+        let results = ClientResult::from_last_read(session, view).into_iter().collect();
         let trials = ShownTrials::default();
         Self {
             grid,
@@ -157,13 +157,13 @@ impl Overview {
         let view = view_without_traffic(session);
         let verdicts = earlier.updated(session, &view);
         let messages = drawn(&view.messages).cloned().collect();
-        let grid = Grid::of(session, &view);
-        let monitor = Monitor::of(session, &grid, &verdicts);
-        let mut advice = advice::of(session, &view, &grid, monitor.as_ref(), undo);
+        let grid = Grid::new(session, &view);
+        let monitor = Monitor::new(session, &grid, &verdicts);
+        let mut advice = advice::advice(session, &view, &grid, monitor.as_ref(), undo);
         let caption = lines::fit(&claims(session, &view, &grid, &verdicts), &mut advice, &grid.names);
         let mut table = Table::new(session, &view, grid, advice, messages);
         table.monitor = monitor;
-        table.legend = legend::of(&table.grid, session.description());
+        table.legend = legend::legend(&table.grid, session.description());
         table.watched = followed_file(session, &table.grid).or(table.watched);
         Self { caption, table }
     }

@@ -45,19 +45,19 @@ struct File {
 }
 
 impl Basis {
-    pub(super) fn of(session: &Session, view: &View) -> Self {
+    pub(super) fn new(session: &Session, view: &View) -> Self {
         let world = session.world();
         let services: Vec<ServiceDescription> =
             world.service_names().filter_map(|name| world.describe_service(name)).collect();
         let mut given = session.commands()[..session.given()].iter();
         Self {
-            servers: view.servers.iter().map(Server::of).collect(),
+            servers: view.servers.iter().map(Server::from_server).collect(),
             coordinators: view.coordinator.nodes.clone(),
             groups: view.coordinator.groups.clone(),
             links: view.links.iter().chain(&view.client_cuts).cloned().collect(),
             policy: view.policy,
             instances: view.services.clone(),
-            files: services.iter().filter_map(|service| File::of(service.reads?, session, view)).collect(),
+            files: services.iter().filter_map(|service| File::new(service.reads?, session, view)).collect(),
             services,
             last_change: given.rfind(|timed| !is_request(&timed.command)).cloned(),
         }
@@ -69,13 +69,13 @@ fn is_request(command: &Command) -> bool {
 }
 
 impl Server {
-    fn of(server: &ServerView) -> Self {
+    fn from_server(server: &ServerView) -> Self {
         Self { id: server.id, status: server.status, is_suspected: server.suspected, disk: server.disk }
     }
 }
 
 impl File {
-    fn of(file: FileId, session: &Session, view: &View) -> Option<Self> {
+    fn new(file: FileId, session: &Session, view: &View) -> Option<Self> {
         let row = view.ledger.rows.iter().find(|row| row.file == file)?;
         let described = session.describe(file)?;
         let servers = |is_wanted: fn(&HolderView) -> bool| -> Vec<ServerId> {

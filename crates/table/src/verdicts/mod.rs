@@ -79,7 +79,7 @@ impl Eq for Verdicts {}
 impl Verdicts {
     /// The verdicts of a run that is now as `view` shows it.
     #[must_use]
-    pub fn of(session: &Session, view: &View) -> Self {
+    pub fn new(session: &Session, view: &View) -> Self {
         Self::default().updated(session, view)
     }
 
@@ -90,7 +90,7 @@ impl Verdicts {
             return Self::default();
         }
         let now = session.now();
-        let basis = Basis::of(session, view);
+        let basis = Basis::new(session, view);
         let since = match &self.0 {
             Some(earlier) if earlier.basis == basis && earlier.at <= now => {
                 if !earlier.has_expired(now) && !earlier.is_overtaken(session, view) {
@@ -100,7 +100,7 @@ impl Verdicts {
             }
             _ => now,
         };
-        let all = session.service_rows().into_iter().map(|row| Verdict::of(row, session, view)).collect();
+        let all = session.service_rows().into_iter().map(|row| Verdict::new(row, session, view)).collect();
         Self(Some(Rc::new(Tried { all, basis, since, at: now, reliefs: RefCell::default() })))
     }
 
@@ -113,7 +113,7 @@ impl Verdicts {
         let view = session.view();
         tried.at <= view.now
             && !tried.has_expired(view.now)
-            && tried.basis == Basis::of(session, &view)
+            && tried.basis == Basis::new(session, &view)
             && !tried.all.iter().any(|verdict| verdict.has_rival(session, &view))
     }
 
@@ -168,7 +168,7 @@ impl Tried {
 }
 
 impl Verdict {
-    fn of(row: ServiceRow, session: &Session, view: &View) -> Self {
+    fn new(row: ServiceRow, session: &Session, view: &View) -> Self {
         let world = session.world();
         let service = world.describe_service(&row.name).expect("a row is about a service");
         let (unreachable, active): (Vec<ServerId>, Vec<ServerId>) =

@@ -22,7 +22,7 @@ impl Face {
         Self { class: "is-empty", content: spoken("no copy") }
     }
 
-    fn of(row: &FileRow, class: &'static str, content: Option<Html>, remark: Option<Html>) -> Self {
+    fn new(row: &FileRow, class: &'static str, content: Option<Html>, remark: Option<Html>) -> Self {
         let content = html! {
             <>
                 { cell_name(row) }
@@ -70,7 +70,7 @@ fn face(props: &Props, cell: &Cell) -> Face {
     let Props { row, names, request, .. } = props;
     let Cell { server, state, label, text, .. } = cell;
     let without_copy =
-        |class, note| Face::of(row, class, None, remark(props, cell, &[Some(note)]).map(|remark| remark.draw(props)));
+        |class, note| Face::new(row, class, None, remark(props, cell, &[Some(note)]).map(|remark| remark.draw(props)));
     match state {
         CellState::Free if request.is_some() => {
             let label = format!("Copy {} to {}", visible(&row.name), names.label(*server));
@@ -81,7 +81,7 @@ fn face(props: &Props, cell: &Cell) -> Face {
         CellState::Deleted => without_copy("is-deleted", "✗ deleted"),
         CellState::Missing => without_copy("is-gone", "missing"),
         CellState::Gone if row.status == Status::Lost => {
-            Face::of(row, "is-lost", Some(html! { <b>{ "lost" }</b> }), None)
+            Face::new(row, "is-lost", Some(html! { <b>{ "lost" }</b> }), None)
         }
         CellState::Gone => without_copy("is-gone", "gone"),
         CellState::Copy { content, flaw } => {
@@ -151,7 +151,7 @@ fn read_only(class: Classes, id: Option<String>, content: Html) -> Html {
 pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .. }: &Props) -> Html {
     let Face { class, content } = match &row.backup {
         None => Face::empty(),
-        Some(kept) => Face::of(
+        Some(kept) => Face::new(
             row,
             if *is_being_backed_up { "is-coming" } else { "is-fresh" },
             Some(preview(kept, &row.recent)),

@@ -34,7 +34,7 @@ pub(super) fn preview(content: &Content, recent: &[Content]) -> Html {
     if is_stand_in(content) {
         return html! { <b title="This file was too big for the link.">{ "not in link" }</b> };
     }
-    let text: Html = match Excerpt::of(content, recent) {
+    let text: Html = match Excerpt::new(content, recent) {
         Some(excerpt) => excerpt.if_within(WRAPPED_CHARACTERS).map_or_else(|| excerpt.draw(), Html::from),
         None => size(content.size_bytes()).into(),
     };

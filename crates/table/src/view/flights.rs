@@ -64,13 +64,13 @@ pub fn move_all(sheet: &Element, table: &Table, now: Time) {
 }
 
 fn move_messages(sheet: &Element, table: &Table, now: Time) {
-    let Some(layout) = Layout::of(sheet, &table.grid) else { return };
+    let Some(layout) = Layout::new(sheet, &table.grid) else { return };
     let is_still = prefers_reduced_motion();
     let elements = all(sheet, ".table-messages > *");
     // Everything is measured before anything moves, so that the browser lays the page out only once.
     let label = |(element, transfer): (&Element, &Transfer)| {
         let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { transfer.flown_share(now) });
-        let mut label = Label { centre, ..Label::of(element) };
+        let mut label = Label { centre, ..Label::from_element(element) };
         label.keep_within(&layout.sheet);
         label.pass_beside(&layout.client);
         label
@@ -102,7 +102,7 @@ struct Layout<'a> {
 }
 
 impl<'a> Layout<'a> {
-    fn of(sheet: &Element, grid: &'a Grid) -> Option<Self> {
+    fn new(sheet: &Element, grid: &'a Grid) -> Option<Self> {
         let part = |selector| Some(sheet.query_selector(selector).ok()??.get_bounding_client_rect());
         Some(Self {
             grid,
@@ -112,7 +112,7 @@ impl<'a> Layout<'a> {
             rows_bottom: sheet.parent_element()?.get_bounding_client_rect().bottom(),
             cells: all(sheet, ":not(.table-service) > .table-file + .table-place"),
             roles: all(sheet, ".table-role"),
-            client: Label::of(&sheet.query_selector(".table-client").ok()??),
+            client: Label::from_element(&sheet.query_selector(".table-client").ok()??),
         })
     }
 
@@ -123,18 +123,18 @@ impl<'a> Layout<'a> {
 
     fn cell(&self, transfer: &Transfer, place: Place) -> Option<Point> {
         let row = self.grid.shown_rows().position(|row| Some(row.file) == transfer.file)?;
-        let y = Label::of(self.cells.get(row)?).centre.y.max(self.rows_top).min(self.rows_bottom);
+        let y = Label::from_element(self.cells.get(row)?).centre.y.max(self.rows_top).min(self.rows_bottom);
         Some(Point { x: self.middle(place)?, y })
     }
 
     /// The badge comes from above the new primary, because the old one hands nothing over.
     fn badge(&self, transfer: &Transfer, share: f64) -> Option<Point> {
         let start = Point { x: self.middle(transfer.to)?, y: self.lanes.top() + self.lanes.height() / 3.0 };
-        let mut end = Label::of(self.roles.get(column(self.grid, transfer.to)?)?).centre;
+        let mut end = Label::from_element(self.roles.get(column(self.grid, transfer.to)?)?).centre;
         if self.grid.has_roles_in_cells()
             && let Some(row) = self.grid.shown_rows().position(|row| transfer.brings_badge_of(row))
         {
-            end.y = Label::of(self.cells.get(row)?).centre.y.max(self.rows_top).min(self.rows_bottom);
+            end.y = Label::from_element(self.cells.get(row)?).centre.y.max(self.rows_top).min(self.rows_bottom);
         }
         Some(Point { x: between(start, end, share).x, y: between(start, end, share.powi(3)).y })
     }

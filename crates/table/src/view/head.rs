@@ -125,7 +125,7 @@ fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Optio
     let place = match table.grid.backup_place? {
         BackupPlace::Zone(zone) => Some(zone.to_string()),
         BackupPlace::Server(server) => Some(format!("on {}", table.grid.names.label(server))),
-        _ => None,
+        BackupPlace::OffSite => None,
     };
     let delay = table.grid.backup_delay;
     let state = match table.backup_age {

@@ -16,7 +16,7 @@ fn closeness(distance: f64, touching: f64, room: f64) -> f64 {
 }
 
 impl Label {
-    pub(super) fn of(element: &Element) -> Self {
+    pub(super) fn from_element(element: &Element) -> Self {
         let rect = element.get_bounding_client_rect();
         let centre = Point { x: rect.left().midpoint(rect.right()), y: rect.top().midpoint(rect.bottom()) };
         Self { centre, width: rect.width(), height: rect.height() }

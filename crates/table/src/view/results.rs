@@ -17,7 +17,7 @@ fn result(result: &ClientResult, table: &Table) -> Html {
     html! {
         <div key={client.0} class={classes!("told", outcome.tone)} data-testid={format!("told-{client}")}>
             if table.results.len() > 1 { <small>{ format!("{name}: ") }</small> }
-            <b dir="auto">{ Excerpt::of_label(&outcome.subject).draw() }</b>
+            <b dir="auto">{ Excerpt::from_label(&outcome.subject).draw() }</b>
             <span>{ outcome.status.clone() }</span>
             if let Some(source) = outcome.source.clone() { <small>{ source }</small> }
             if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }

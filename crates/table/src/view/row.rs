@@ -27,7 +27,7 @@ enum TrialVerdict {
 }
 
 impl TrialVerdict {
-    fn of(name: &String, trial: &Trial) -> Self {
+    fn new(name: &String, trial: &Trial) -> Self {
         let lists = [
             (&trial.restorable, Self::Restorable),
             (&trial.lost, Self::Lost),
@@ -47,7 +47,7 @@ pub(super) fn FileRowView(props: &Props) -> Html {
         watched_at.and_then(|_| reveal(&element.cast()?));
     });
     let in_trial =
-        props.trial.as_ref().map(|trial| TrialVerdict::of(&row.name, trial)).filter(|_| row.status != Status::Deleted);
+        props.trial.as_ref().map(|trial| TrialVerdict::new(&row.name, trial)).filter(|_| row.status != Status::Deleted);
     let ondragstart = {
         let is_dragging = is_dragging.clone();
         move |event: DragEvent| {

@@ -30,7 +30,7 @@ fn shell(system: System, cluster: &Cluster, node: Node, script: &str, argument: 
             format!("export PGHOST=127.0.0.1 PGPORT={port} PGUSER=postgres PATRONICTL_CONFIG_FILE=patroni.yml")
         }
         System::Mysql | System::Mariadb => {
-            let (client, options) = mysql::Mysql::of(system).client(port);
+            let (client, options) = mysql::Mysql::for_system(system).client(port);
             format!("{}() {{ command {client} {} \"$@\"; }}", system.name(), options.join(" "))
         }
         System::Redis => format!("redis-cli() {{ command redis-cli -h 127.0.0.1 -p {port} \"$@\"; }}"),

@@ -179,7 +179,7 @@ fn driver_of(system: System) -> &'static dyn Driver {
         System::Redis => &redis::Redis,
         System::Etcd => &etcd::Etcd,
         System::Patroni => &patroni::Patroni,
-        System::Mysql | System::Mariadb => mysql::Mysql::of(system),
+        System::Mysql | System::Mariadb => mysql::Mysql::for_system(system),
         System::Mongodb => &mongodb::Mongodb,
     }
 }
@@ -205,7 +205,7 @@ fn run_all(programs: &Programs, jobs: &[Job], mut report: impl FnMut(&Job, Resul
             }
             for system in [System::Mysql, System::Mariadb] {
                 if jobs.iter().any(|job| job.system == system) {
-                    mysql::Mysql::of(system).create_template(programs, folder)?;
+                    mysql::Mysql::for_system(system).create_template(programs, folder)?;
                 }
             }
             thread::scope(|workers| {

@@ -19,7 +19,7 @@ pub struct Mysql {
 }
 
 impl Mysql {
-    pub fn of(system: System) -> &'static Self {
+    pub fn for_system(system: System) -> &'static Self {
         if system == System::Mariadb { &Self { is_mariadb: true } } else { &Self { is_mariadb: false } }
     }
 

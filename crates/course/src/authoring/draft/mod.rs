@@ -66,7 +66,7 @@ impl Field {
     pub fn entry(fields: &str) -> Option<Self> {
         let line = format!("entry = {{ {fields} }}");
         let root = DeTable::parse(&line).ok()?;
-        root.get_ref().get("entry").map(|entry| Self::of(entry.get_ref()))
+        root.get_ref().get("entry").map(|entry| Self::from_value(entry.get_ref()))
     }
 
     /// Formats a table as the contents of an inline table, without the braces.
@@ -106,23 +106,25 @@ impl Field {
         }
     }
 
-    fn of(value: &DeValue<'_>) -> Self {
+    fn from_value(value: &DeValue<'_>) -> Self {
         match value {
             DeValue::String(text) => Self::Text(text.to_string()),
             DeValue::Integer(number) => Self::Plain(number.to_string()),
             DeValue::Float(number) => Self::Plain(number.to_string()),
             DeValue::Boolean(is_true) => Self::Plain(is_true.to_string()),
             DeValue::Datetime(date) => Self::Plain(date.to_string()),
-            DeValue::Array(entries) => Self::List(entries.iter().map(|entry| Self::of(entry.get_ref())).collect()),
-            DeValue::Table(table) => Self::of_table(table),
+            DeValue::Array(entries) => {
+                Self::List(entries.iter().map(|entry| Self::from_value(entry.get_ref())).collect())
+            }
+            DeValue::Table(table) => Self::from_table(table),
         }
     }
 
     /// The parser sorts keys, so restore the file's order from their positions.
-    fn of_table(table: &DeTable<'_>) -> Self {
+    fn from_table(table: &DeTable<'_>) -> Self {
         let mut fields: Vec<(usize, (String, Self))> = table
             .iter()
-            .map(|(key, value)| (key.span().start, (key.get_ref().to_string(), Self::of(value.get_ref()))))
+            .map(|(key, value)| (key.span().start, (key.get_ref().to_string(), Self::from_value(value.get_ref()))))
             .collect();
         fields.sort_by_key(|(place, _)| *place);
         Self::Table(fields.into_iter().map(|(_, field)| field).collect())
@@ -147,7 +149,7 @@ impl Manuscript {
             return Err(ExerciseError::TooBig { file: file.to_owned(), size, limit });
         }
         let document = Document::parse(file, source, &[], &[])?;
-        Ok(Self { root: Field::of_table(document.root()), comments: Comments::read(source, document.root()) })
+        Ok(Self { root: Field::from_table(document.root()), comments: Comments::read(source, document.root()) })
     }
 
     /// The field at a path.

@@ -173,6 +173,6 @@ impl Write {
 pub(super) fn why(session: &Session, operation: OperationId, ended: Time) -> Option<String> {
     let mut then = session.clone();
     then.seek(ended);
-    let search = CauseSearch::of_operation(&then, operation).ok()?;
+    let search = CauseSearch::for_operation(&then, operation).ok()?;
     Some(format!("{}.", first_sentence(&search.explanation().summary)))
 }

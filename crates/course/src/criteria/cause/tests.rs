@@ -33,8 +33,10 @@ fn further_attempts(id: &str) -> &'static [&'static str] {
 fn causes(exercise: &Exercise) -> String {
     let mut attempts = vec![("Nothing changed".to_owned(), Submission::new(exercise))];
     let solution = exercise.solutions.last().filter(|_| exercise.kind == Kind::Break);
-    attempts.extend(solution.map(|trial| ("A solution".to_owned(), Submission::of(exercise, Some(trial)))));
-    attempts.extend(exercise.wrong.iter().map(|trial| (trial.title.clone(), Submission::of(exercise, Some(trial)))));
+    attempts.extend(solution.map(|trial| ("A solution".to_owned(), Submission::from_exercise(exercise, Some(trial)))));
+    attempts.extend(
+        exercise.wrong.iter().map(|trial| (trial.title.clone(), Submission::from_exercise(exercise, Some(trial)))),
+    );
     for attempt in further_attempts(&exercise.id) {
         let text = Submission::new(exercise).text().unwrap() + attempt;
         attempts.push(((*attempt).to_owned(), Submission::read("attempt.toml", &text).unwrap()));
@@ -100,7 +102,7 @@ fn a_met_goal_reports_no_loss_that_it_did_not_test() {
 fn no_feedback_says_how_many_servers_the_website_needs() {
     let exercise = challenges().find(|exercise| exercise.id == "keep-the-website-up").unwrap();
     for trial in [None, exercise.wrong.last()] {
-        let fewest = grade(&exercise, &Submission::of(&exercise, trial)).unwrap().criteria.pop().unwrap();
+        let fewest = grade(&exercise, &Submission::from_exercise(&exercise, trial)).unwrap().criteria.pop().unwrap();
         assert_eq!((fewest.id.as_str(), fewest.score), ("fewest", 0));
         assert!(!fewest.told().contains("three") && !fewest.told().contains("is met"), "{fewest:?}");
     }

@@ -54,7 +54,6 @@ struct Recorded {
 
 /// An acknowledged write that is lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LostWrite {
     /// The version that it created.
     pub version: Version,

@@ -57,8 +57,11 @@ impl DataLosses {
             hosts.iter().filter(|server| has_it(server) || self.since(AckWhen::OnDisk, **server, logged)).count();
         // If the policy guarantees no durability, a replica may acknowledge a write and drop it at once.
         let copies = if promises.keeps == Keeps::Nothing { acks + 1 } else { on_disks };
-        let own =
-            ack.options.write_quorum.zip(world.description(group).servers()).map(|(size, copies)| size.of(copies));
+        let own = ack
+            .options
+            .write_quorum
+            .zip(world.description(group).servers())
+            .map(|(size, copies)| size.server_count(copies));
         let name = world.file_name(file);
         let needed = own.unwrap_or(promises.acks.in_sync_min);
         (copies < needed).then(|| {

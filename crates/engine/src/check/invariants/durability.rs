@@ -93,7 +93,7 @@ impl Durability {
     }
 
     /// The writes of a file.
-    fn of(&self, file: FileId) -> impl Iterator<Item = (Revision, &AcknowledgedWrite)> {
+    fn writes(&self, file: FileId) -> impl Iterator<Item = (Revision, &AcknowledgedWrite)> {
         let from_here = self.writes.range((file, FIRST)..);
         from_here.take_while(move |((other, _), _)| *other == file).map(|((_, revision), kept)| (*revision, kept))
     }
@@ -104,7 +104,7 @@ impl Durability {
 
     /// Whether `lost` exceeds the number of versions that were lost when the file's last write was acknowledged.
     pub fn has_lost_since(&self, file: FileId, lost: usize) -> bool {
-        self.of(file).any(|(_, kept)| lost > kept.lost_before)
+        self.writes(file).any(|(_, kept)| lost > kept.lost_before)
     }
 
     /// Records a new acknowledged write. Of the file's earlier writes, only those in `left` remain.
@@ -117,7 +117,7 @@ impl Durability {
     /// Forgets all acknowledged writes of a file except these.
     pub fn keep_only(&mut self, file: FileId, left: &[Revision]) {
         let replaced = |known: &Revision| !left.contains(known);
-        for old in self.of(file).map(|(known, _)| known).filter(replaced).collect::<Vec<_>>() {
+        for old in self.writes(file).map(|(known, _)| known).filter(replaced).collect::<Vec<_>>() {
             self.writes.remove(&(file, old));
         }
     }
@@ -144,7 +144,7 @@ impl Durability {
         since: EventId,
         survives: usize,
     ) -> bool {
-        self.of(file).any(|(revision, last)| {
+        self.writes(file).any(|(revision, last)| {
             let mut kept = AcknowledgedWrite { since, survives, ..last.clone() };
             self.apply_earlier_faults(file, revision, &mut kept);
             self.holds(world, group, file, &kept)
@@ -255,7 +255,7 @@ impl Durability {
 
     /// Like `promised`, for one file.
     pub fn promised_of(&self, world: &impl Oracle, group: GroupId, file: FileId) -> impl Iterator<Item = Revision> {
-        self.of(file).filter(move |(_, kept)| self.holds(world, group, file, kept)).map(|(revision, _)| revision)
+        self.writes(file).filter(move |(_, kept)| self.holds(world, group, file, kept)).map(|(revision, _)| revision)
     }
 
     fn holds(&self, world: &impl Oracle, group: GroupId, file: FileId, kept: &AcknowledgedWrite) -> bool {
@@ -312,8 +312,11 @@ impl Durability {
         let is_gone = |revision, kept: &AcknowledgedWrite| {
             !self.holds(world, group, file, kept) && !world.have_together(hosts.iter().copied(), group, file, revision)
         };
-        let gone: Vec<Revision> =
-            self.of(file).filter(|(revision, kept)| is_gone(*revision, kept)).map(|(revision, _)| revision).collect();
+        let gone: Vec<Revision> = self
+            .writes(file)
+            .filter(|(revision, kept)| is_gone(*revision, kept))
+            .map(|(revision, _)| revision)
+            .collect();
         for revision in gone {
             self.give_up(file, revision);
         }

@@ -128,7 +128,7 @@ impl Coordinator {
         servers: impl IntoIterator<Item = (ServerId, ZoneId)>,
     ) -> Self {
         let servers = servers.into_iter().map(|(server, zone)| (server, ServerConfig::new(zone))).collect();
-        let timing = Timing::of_heartbeats(policy.control.heartbeat_every);
+        let timing = Timing::from_heartbeats(policy.control.heartbeat_every);
         let configuration =
             Configuration { policy, timing, ring, servers, groups: BTreeMap::new(), health_checked: BTreeSet::new() };
         let node = Self {

@@ -7,7 +7,6 @@ use crate::notation::{Value, words};
 
 /// Which server the coordinator promotes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Successor {
     /// The most up-to-date in-sync server, once enough have answered to reveal every acknowledged update.
     #[default]
@@ -22,7 +21,6 @@ pub enum Successor {
 
 /// What happens to a primary that restarts before it is suspected.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum AfterRestart {
     /// There is an election, unless failover is manual.
     #[default]

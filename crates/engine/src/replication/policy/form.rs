@@ -225,7 +225,7 @@ impl ControlForm {
     pub fn policy(&self) -> ControlPolicy {
         let detector = self.detector.map(|form| form.detector(self.policy.heartbeat_every));
         let default =
-            Detector::TimeOut { after: Timing::of_heartbeats(self.policy.heartbeat_every).stretch(DEFAULT_TIMEOUT) };
+            Detector::TimeOut { after: Timing::from_heartbeats(self.policy.heartbeat_every).stretch(DEFAULT_TIMEOUT) };
         ControlPolicy { detector: detector.or(self.inherited).unwrap_or(default), ..self.policy }
     }
 }

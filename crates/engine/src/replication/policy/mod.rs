@@ -132,7 +132,6 @@ pub struct ControlPolicy {
 
 impl ControlPolicy {
     /// Whether `repairs_at_once` was set, and so applies beyond the ring.
-    #[doc(hidden)]
     #[must_use]
     pub fn limits_adjustable_repairs(&self) -> bool {
         self.limits_all_repairs || self.repairs_at_once != Self::default().repairs_at_once

@@ -68,7 +68,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
             Self::AutomaticFailover => policy.failover = Failover::Automatic,
             Self::Scrub => policy.scrub_every = Some(SCRUB_EVERY),
             Self::ReadLease => {
-                policy.read_lease = Some(Timing::of_heartbeats(policy.heartbeat_every).stretch(READ_LEASE));
+                policy.read_lease = Some(Timing::from_heartbeats(policy.heartbeat_every).stretch(READ_LEASE));
             }
             Self::CleanElection => policy.unclean_election = false,
             Self::CommitBeforeChange => policy.commit_before_change = true,

@@ -24,7 +24,6 @@ fn names() -> Vec<&'static str> {
 
 impl Policy {
     /// The names of the settings that differ from another policy's, and that a running cluster can change.
-    #[doc(hidden)]
     #[must_use]
     pub fn changed_names(&self, other: &Self) -> Vec<&'static str> {
         if self == other {

@@ -246,7 +246,7 @@ macro_rules! kinds {
             /// The total time that the members need to finish reacting to a silent server on their own.
             #[must_use]
             pub fn patience(self, policy: &Policy) -> Span {
-                self.patience_at(policy, crate::replication::Timing::of_heartbeats(policy.control.heartbeat_every))
+                self.patience_at(policy, crate::replication::Timing::from_heartbeats(policy.control.heartbeat_every))
             }
 
             pub(crate) fn patience_at(self, policy: &Policy, timing: crate::replication::Timing) -> Span {

@@ -8,13 +8,11 @@ use std::sync::OnceLock;
 use super::{Instance, ProtocolKind, Step};
 
 /// Whether this program is split, and gets some of its code later.
-#[doc(hidden)]
 pub const IS_SPLIT: bool = cfg!(all(feature = "on-demand", target_arch = "wasm32"));
 
 static ANY_PROTOCOL: OnceLock<fn(&mut Instance, Step<'_>)> = OnceLock::new();
 
 /// Makes every protocol available.
-#[doc(hidden)]
 pub fn load_protocols() {
     ANY_PROTOCOL.get_or_init(|| Instance::step_any);
 }

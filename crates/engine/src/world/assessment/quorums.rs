@@ -42,7 +42,7 @@ impl Assessor<'_> {
             .clients
             .iter()
             .zip(1..)
-            .map(|(_, client)| own(client).map_or(usual.read, |size| size.of(copies)));
+            .map(|(_, client)| own(client).map_or(usual.read, |size| size.server_count(copies)));
         description.with_quorums(copies, sizes.min().unwrap_or(usual.read), usual.write)
     }
 
@@ -98,7 +98,6 @@ impl Assessor<'_> {
 
 /// The evidence about a leaderless file, in addition to its [`FileEvidence`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct QuorumEvidence {
     /// How the file is replicated or sharded.
     pub redundancy: Redundancy,

@@ -116,7 +116,6 @@ impl RestoreWrite {
 
 /// A restore, with the data that it lost and the time that it took. Times are measured from the start of the run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Recovery {
     /// The name of the backup.
     pub backup: String,

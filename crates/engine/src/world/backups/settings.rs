@@ -6,7 +6,6 @@ use crate::sim::{ServerId, Span, ZoneId};
 
 /// Where a backup is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum BackupPlace {
     /// No failure of the cluster destroys it.
     OffSite,
@@ -28,7 +27,6 @@ impl fmt::Display for BackupPlace {
 
 /// A backup's settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BackupSettings {
     /// Its name in commands and reports.
     pub name: String,

@@ -38,7 +38,6 @@ impl BackupStatus {
 
 /// A backup at one moment. Times are measured from the start of the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BackupView {
     /// Its settings.
     pub settings: BackupSettings,

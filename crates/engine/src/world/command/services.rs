@@ -54,7 +54,7 @@ impl ServiceOption {
 
 impl ProtocolKind {
     /// The mode of a service in which all instances answer, or the one in which only its primary does.
-    #[doc(hidden)]
+    #[expect(clippy::missing_panics_doc, reason = "the registry has both modes")]
     #[must_use]
     pub fn service_mode(all_answer: bool) -> Self {
         let mut modes = Self::service_words().filter_map(Self::service);

@@ -35,7 +35,6 @@ impl fmt::Display for ServiceVerdict {
 
 /// Why a service is down or overloaded.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ServiceTrouble {
     /// [`ServiceVerdict::Down`] or [`ServiceVerdict::Overloaded`].
     pub verdict: ServiceVerdict,
@@ -65,7 +64,6 @@ impl ServiceTrouble {
 
 /// How an outage or an overload has ended in copies of the world.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ServiceRecovery {
     /// Nobody has to act.
     ByItself,
@@ -85,7 +83,6 @@ impl ServiceRecovery {
 
 /// One action of an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RecoveryStep {
     /// Follow this advice.
     Follow(Advice),

@@ -9,7 +9,6 @@ use crate::world::command::services::ServiceOption;
 
 /// What a file lacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Blocker {
     /// No server that clients can reach takes its writes.
     NoLeader,
@@ -47,7 +46,6 @@ impl Blocker {
 
 /// What may be lost if a server takes over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TakeoverRisk {
     /// It is in sync, and has every acknowledged write.
     InSync,
@@ -59,7 +57,6 @@ pub enum TakeoverRisk {
 
 /// An operator's action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "the names say it")]
 pub enum Intervention {
     RestartCoordinator(CoordinatorId),

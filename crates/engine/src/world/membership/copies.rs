@@ -29,7 +29,7 @@ pub(crate) struct Assignment {
 pub(crate) struct Loads(BTreeMap<ServerId, usize>);
 
 impl Loads {
-    fn of(&self, server: ServerId) -> usize {
+    fn load(&self, server: ServerId) -> usize {
         self.0.get(&server).copied().unwrap_or(0)
     }
 
@@ -189,7 +189,7 @@ impl Planner<'_> {
 
     fn candidates(&self, file: Option<FileId>, loads: &Loads) -> Vec<Candidate> {
         let staying = self.all_candidates(file).into_iter().filter(|server| self.is_staying(server.id));
-        staying.map(|server| Candidate { load: loads.of(server.id), ..server }).collect()
+        staying.map(|server| Candidate { load: loads.load(server.id), ..server }).collect()
     }
 
     pub fn loads(&self) -> Loads {

@@ -148,7 +148,6 @@ impl World {
     }
 
     /// The members of a group without a coordinator, in the order in which its protocol knows them.
-    #[doc(hidden)]
     #[must_use]
     pub fn placed_members(&self, group: GroupId) -> &[ServerId] {
         self.cluster.catalogue.members(group)
@@ -224,7 +223,6 @@ impl World {
     }
 
     /// What a server waits for in the group of this file.
-    #[doc(hidden)]
     #[must_use]
     pub fn waiting(&self, server: ServerId, file: FileId) -> Option<WaitingView> {
         self.viewer().waiting(server, file)
@@ -249,14 +247,12 @@ impl World {
     }
 
     /// Whether a message in flight carries several updates, of any files.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_batch(&self, message: MessageId) -> bool {
         self.viewer().is_batch(message)
     }
 
     /// The operation that a message asks for, or the writes that it carries to another server.
-    #[doc(hidden)]
     #[must_use]
     pub fn operations_in(&self, message: MessageId) -> Vec<OperationId> {
         self.viewer().operations_in(message)

@@ -53,7 +53,6 @@ impl World {
     }
 
     /// The one of [`Self::files`] that has this name.
-    #[doc(hidden)]
     #[must_use]
     pub fn written_file(&self, name: &str) -> Option<FileId> {
         self.cluster.catalogue.find(name).filter(|file| self.requests.history().has_file(*file))
@@ -84,7 +83,6 @@ impl World {
     }
 
     /// Whether a client can't find the server through which another client still reads some file.
-    #[doc(hidden)]
     #[must_use]
     pub fn lacks_route_of(&self, client: ClientId, other: ClientId) -> bool {
         self.assessor().lacks_route_of(client, other)
@@ -170,7 +168,6 @@ impl World {
     }
 
     /// Whether a file lacks acknowledged data now. A loss that a later write has replaced doesn't count.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_data_lost(&self, file: FileId) -> bool {
         self.assessor().is_data_lost(file)
@@ -189,7 +186,6 @@ impl World {
     }
 
     /// A ledger's reason, followed by what a restore would bring back.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_restorable(&self, file: FileId, verdict: Verdict, reason: Statement) -> Statement {
         self.ledger_reader().with_restorable(file, verdict, reason)
@@ -210,7 +206,6 @@ impl World {
     }
 
     /// The number of groups, including those of removed services.
-    #[doc(hidden)]
     #[must_use]
     pub fn group_count(&self) -> usize {
         self.cluster.catalogue.group_count()
@@ -274,7 +269,6 @@ impl World {
     }
 
     /// Whether this event stored a copy that was corrupt when it arrived.
-    #[doc(hidden)]
     #[must_use]
     pub fn stored_corrupt_copy(&self, event: EventId) -> bool {
         self.corrupt_stores.contains(&event)
@@ -299,7 +293,6 @@ impl World {
     }
 
     /// What a write adds to a counter that is a CRDT, also if it gives a whole value.
-    #[doc(hidden)]
     #[must_use]
     pub fn increment_of(&self, file: FileId, write: OperationId) -> Option<i64> {
         self.cluster
@@ -321,35 +314,30 @@ impl World {
     }
 
     /// Whether a server's copy of a file, in memory or on disk, is the intact result of this write. A shard is not.
-    #[doc(hidden)]
     #[must_use]
     pub fn holds_write(&self, server: ServerId, file: FileId, write: OperationId) -> bool {
         self.viewer().holds_write(server, file, write)
     }
 
     /// A running server's values of a file, if version vectors decide which of them to keep.
-    #[doc(hidden)]
     #[must_use]
     pub fn version_vectors(&self, server: ServerId, file: FileId) -> Vec<VersionedCopy> {
         self.viewer().version_vectors(server, file)
     }
 
     /// Whether the running restore covers this file.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_being_restored(&self, file: FileId) -> bool {
         self.backups.is_being_restored(file)
     }
 
     /// Whether a restore has sent a write of this file, as operation `first` or later, that was neither acknowledged nor refused.
-    #[doc(hidden)]
     #[must_use]
     pub fn may_still_be_restored(&self, file: FileId, first: OperationId) -> bool {
         self.backups.has_open_write(file, first)
     }
 
     /// The ID that the next operation gets.
-    #[doc(hidden)]
     #[must_use]
     pub fn next_operation_id(&self) -> OperationId {
         self.requests.operations().peek_id()

@@ -37,7 +37,6 @@ impl World {
     }
 
     /// Whether a recent operation is a call of a service's traffic, or an instance's read for one.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_traffic(&self, operation: OperationId) -> bool {
         self.requests
@@ -47,7 +46,6 @@ impl World {
     }
 
     /// Whether a message in flight belongs to such an operation.
-    #[doc(hidden)]
     #[must_use]
     pub fn carries_traffic(&self, message: MessageId) -> bool {
         let answered = self.answer_in(message).map(|(operation, _)| operation);
@@ -55,7 +53,6 @@ impl World {
     }
 
     /// Why no instance of a service takes calls now, as a clause. Unlike [`Self::service_trouble`], this tries nothing.
-    #[doc(hidden)]
     #[must_use]
     pub fn service_outage(&self, name: &str) -> Option<String> {
         let (_, group) = self.cluster.find_service(name).ok()?;
@@ -63,7 +60,6 @@ impl World {
     }
 
     /// A killed server whose instance of a service is going to start on a free one.
-    #[doc(hidden)]
     #[must_use]
     pub fn awaited_replacement(&self, service: FileId) -> Option<ServerId> {
         self.planner().awaited_replacement(service)

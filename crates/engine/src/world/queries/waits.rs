@@ -8,9 +8,7 @@ use crate::world::engine::World;
 use crate::world::state::due::Due;
 
 /// A request or an update that a server has received, and has not finished handling.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct QueuedWork {
     /// The server.
     pub server: ServerId,
@@ -25,14 +23,12 @@ pub struct QueuedWork {
 impl World {
     /// From the last heartbeat that the coordinator has received from a server, until its detector expires. None if it
     /// suspects the server already, or has no running leader.
-    #[doc(hidden)]
     #[must_use]
     pub fn failure_timeout(&self, server: ServerId) -> Option<Range<Time>> {
         self.cluster.coordinators.best_informed()?.failure_timeout(server)
     }
 
     /// The time for which the cluster waits for a failed server, before other servers take over its copies.
-    #[doc(hidden)]
     #[must_use]
     pub fn repair_delay(&self, server: ServerId) -> Option<Range<Time>> {
         let delay = self.cluster.settings.policy.control.repair_after;
@@ -46,7 +42,6 @@ impl World {
     }
 
     /// What waits for the servers' service time, in the order in which it will be done.
-    #[doc(hidden)]
     #[must_use]
     pub fn queued_work(&self) -> Vec<QueuedWork> {
         let service_time = self.cluster.settings.service_time;
@@ -73,7 +68,6 @@ impl World {
     }
 
     /// The operation that a message in flight answers, and its answer.
-    #[doc(hidden)]
     #[must_use]
     pub fn answer_in(&self, message: MessageId) -> Option<(OperationId, &Answer)> {
         match &self.cluster.network.flights().find(|flight| flight.id == message)?.message.packet {

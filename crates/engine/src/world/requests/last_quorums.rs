@@ -5,7 +5,6 @@ use crate::sim::{FileId, OperationId, ServerId, SharedMap, Time};
 
 /// The servers that answered for one operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct QuorumView {
     /// The operation.
     pub operation: OperationId,

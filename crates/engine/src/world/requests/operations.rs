@@ -31,7 +31,7 @@ impl Source {
     const COUNT: usize = 4;
 
     /// The source of the read that a call causes.
-    pub fn of_read(self) -> Self {
+    pub fn read_source(self) -> Self {
         if self == Self::Client { Self::ReadForClient } else { Self::ReadForTraffic }
     }
 }
@@ -59,13 +59,13 @@ impl Requester {
     /// An operation's own options, completed from those of its client.
     pub fn options_for(self, cluster: &ClusterState, kind: OperationKind, file: FileId) -> OperationOptions {
         let policy = &cluster.settings.policy;
-        let defaults = policy.clients.of(self.client);
+        let defaults = policy.clients.options(self.client);
         let has_defaults = !defaults.is_empty() && cluster.protocol_of(file) == Some(policy.files);
         let options = if has_defaults { self.options.or(defaults) } else { self.options };
         let group = if options.is_empty() { None } else { cluster.catalogue.group(file) };
         let copies = group.and_then(|group| cluster.description(group).servers());
         let options = copies.map_or(options, |copies| options.for_copies(copies));
-        if kind == OperationKind::Read { options.of_read() } else { options.of_write() }
+        if kind == OperationKind::Read { options.read_options() } else { options.write_options() }
     }
 }
 

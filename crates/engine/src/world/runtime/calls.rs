@@ -71,7 +71,7 @@ impl World {
 
     /// Whether the calls of a group come here. The protocol itself answers those of a service without any state.
     pub(super) fn queues_calls(&self, group: GroupId) -> bool {
-        self.cluster.services.of_group(group).is_some()
+        self.cluster.services.service_file(group).is_some()
             || self.cluster.fixed_servers(group).is_some_and(<[_]>::is_empty)
     }
 
@@ -94,7 +94,7 @@ impl World {
 
     /// None if the server has no active instance. One that has just become a standby still finishes its calls.
     fn admit(&mut self, server: ServerId, group: GroupId, call: HeldCall) -> Option<(Place, Admission)> {
-        let service = self.cluster.services.of_group(group)?;
+        let service = self.cluster.services.service_file(group)?;
         let incarnation = self.cluster.servers.get(server)?.incarnation();
         let is_active = self.cluster.takes_calls(server, group);
         let timing = self.cluster.settings.timing();
@@ -146,7 +146,7 @@ impl World {
         let target = self.cluster.target(file, from);
         let request = Request::Read { file, any_server: from != ReadTarget::Primary };
         let read = self.new_operation(client.into(), OperationKind::Read, file, target);
-        let read = self.begin(Operation { source: source.of_read(), instance: Some(server), ..read });
+        let read = self.begin(Operation { source: source.read_source(), instance: Some(server), ..read });
         self.requests.prepare_request(&self.cluster, read, file, &request);
         self.requests.on_read_for_call(call.operation, read);
         self.queue_at(place).on_read_started(read, call);

@@ -34,10 +34,10 @@ impl World {
     /// Checks that the options suit the request, and the protocol of its file.
     pub(super) fn check_options(&self, request: &FileRequest, options: OperationOptions) -> Result<(), CommandError> {
         let (placement, usable) = match request {
-            FileRequest::Write { placement, .. } => (*placement, options.of_write()),
-            FileRequest::Read { .. } => (Placement::EveryServer, options.of_read()),
+            FileRequest::Write { placement, .. } => (*placement, options.write_options()),
+            FileRequest::Read { .. } => (Placement::EveryServer, options.read_options()),
             FileRequest::Delete { .. } | FileRequest::Merge { .. } | FileRequest::Edit { .. } => {
-                (Placement::EveryServer, options.of_write())
+                (Placement::EveryServer, options.write_options())
             }
         };
         if usable != options {

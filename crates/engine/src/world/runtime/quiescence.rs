@@ -12,7 +12,6 @@ const IDLE_UNITS: u64 = 4;
 
 impl World {
     /// Lets a test choose above how many adjustable files the idle groups go quiet.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_always_awake_files(mut self, count: usize) -> Self {
         self.activity.always_awake_files = Some(count);

@@ -231,7 +231,6 @@ impl World {
     }
 
     /// From now on no killed instance is replaced. A trial then shows what visitors get until the replacement.
-    #[doc(hidden)]
     pub fn stop_replacing_instances(&mut self) {
         self.cluster.services.replaces_none = true;
     }

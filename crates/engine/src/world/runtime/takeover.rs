@@ -39,7 +39,6 @@ impl World {
     }
 
     /// The active–standby services that a promotion of this server makes it take over.
-    #[doc(hidden)]
     #[must_use]
     pub fn promotable_services(&self, server: ServerId) -> Vec<String> {
         let groups = self.standby_groups(server);

@@ -18,7 +18,7 @@ pub(crate) enum LedgerModel {
 }
 
 impl LedgerModel {
-    pub fn of(description: Description, placement: &GroupPlacement) -> Self {
+    pub fn new(description: Description, placement: &GroupPlacement) -> Self {
         match placement {
             GroupPlacement::Ring { .. } if description.waits_for_quorums() => Self::Quorums,
             // Files with quorums are always on the ring, so any other group of their protocol is empty.

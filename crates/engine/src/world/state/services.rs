@@ -99,7 +99,7 @@ pub(crate) struct Services {
 }
 
 impl Services {
-    pub fn of_group(&self, group: GroupId) -> Option<FileId> {
+    pub fn service_file(&self, group: GroupId) -> Option<FileId> {
         self.all.iter().find(|(_, service)| service.group == group).map(|(file, _)| *file)
     }
 

@@ -8,7 +8,6 @@ use crate::world::status::ServerStatus;
 
 /// A group that elects its own leader, at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ConsensusView {
     /// The moment.
     pub now: Time,
@@ -22,7 +21,6 @@ pub struct ConsensusView {
 
 /// One server of such a group. For a server that is down, this is what its disk holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ConsensusServerView {
     /// The server.
     pub id: ServerId,
@@ -54,7 +52,6 @@ pub struct ConsensusServerView {
 
 /// One log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LogEntryView {
     /// Its index, from 1.
     pub index: u64,

@@ -9,7 +9,6 @@ use crate::world::requests::last_quorums::{Last, QuorumView};
 
 /// One file, in terms that fit every protocol.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FileDescription {
     /// The file.
     pub file: FileId,
@@ -39,7 +38,6 @@ pub struct FileDescription {
 
 /// How a file without a leader is spread over the servers: a part of its [`FileDescription`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SpreadView {
     /// The file.
     pub file: FileId,
@@ -59,7 +57,6 @@ pub struct SpreadView {
 
 /// What one server has of a file on its disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HolderView {
     /// The server.
     pub server: ServerId,

@@ -3,7 +3,7 @@
 use super::Viewer;
 use crate::client::Refusal;
 use crate::event::{Event, EventKind, sentence};
-use crate::replication::{AfterRestart, Layout, MAIN_GROUP, Property, Roles, in_group, of_group};
+use crate::replication::{AfterRestart, Layout, MAIN_GROUP, Property, Roles, group_suffix, in_group};
 use crate::sim::{FileId, GroupId};
 use crate::world::state::ledger_model::LedgerModel;
 
@@ -16,7 +16,8 @@ impl Viewer<'_> {
         let text = event.kind.group().and_then(|group| self.with_file_for_group(&text, group)).unwrap_or(text);
         // Refer to a service's group by the service's name.
         self.cluster.catalogue.services().fold(text, |text, (name, group)| {
-            text.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
+            text.replace(&in_group(group), &format!(" for {name}"))
+                .replace(&group_suffix(group), &format!(" of {name}"))
         })
     }
 
@@ -30,7 +31,7 @@ impl Viewer<'_> {
             .replace(&format!("In {group}, "), "")
             .replace(&format!("the files of {group}"), name)
             .replace(&in_group(group), &format!(" for {name}"))
-            .replace(&of_group(group), &format!(" of {name}"));
+            .replace(&group_suffix(group), &format!(" of {name}"));
         let is_word = |(start, _): (usize, &str)| {
             !text[..start].ends_with(char::is_alphanumeric)
                 && !text[start + name.len()..].starts_with(char::is_alphanumeric)
@@ -54,7 +55,7 @@ impl Viewer<'_> {
             EventKind::Promoted { server, group, epoch, by_hand: false, .. }
                 if cluster.settings.policy.control.after_restart != AfterRestart::Elect =>
             {
-                format!("Epoch {epoch} begins with {server} as primary{}.", of_group(*group))
+                format!("Epoch {epoch} begins with {server} as primary{}.", group_suffix(*group))
             }
             EventKind::UpdateLogged { server, group, file, version, .. } if serves_alone(group) => {
                 let verb =

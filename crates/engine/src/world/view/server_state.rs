@@ -9,7 +9,6 @@ use crate::sim::{FileId, ServerId, Time};
 
 /// The updates that a server has sent and not yet acknowledged, and the writes that wait for room.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct WindowView {
     /// How many updates may be in flight at once.
     pub size: usize,
@@ -20,7 +19,7 @@ pub struct WindowView {
 }
 
 impl WindowView {
-    fn of(instance: &Instance) -> Option<Self> {
+    fn from_instance(instance: &Instance) -> Option<Self> {
         let size = instance.window()?;
         let Some(waiting) = instance.waiting() else {
             return Some(Self { size, in_flight: Vec::new(), queued: Vec::new() });
@@ -41,8 +40,12 @@ impl Viewer<'_> {
     }
 
     pub fn window(&self, server: ServerId) -> Option<WindowView> {
-        let windows =
-            self.cluster.servers.get(server)?.instances().filter_map(|(_, instance)| WindowView::of(instance));
+        let windows = self
+            .cluster
+            .servers
+            .get(server)?
+            .instances()
+            .filter_map(|(_, instance)| WindowView::from_instance(instance));
         windows.max_by_key(|window| window.in_flight.len() + window.queued.len())
     }
 

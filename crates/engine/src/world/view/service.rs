@@ -10,7 +10,6 @@ use crate::world::state::services::ServiceState;
 
 /// A service's options and instances at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ServiceDescription {
     /// Its ID among the files and services.
     pub id: FileId,
@@ -38,7 +37,6 @@ pub struct ServiceDescription {
 
 impl ServiceDescription {
     /// Whether it has traffic, and a limit on the calls that it can serve.
-    #[doc(hidden)]
     #[must_use]
     pub fn can_be_overloaded(&self) -> bool {
         self.capacity.is_some() && self.calls_per_second > 0
@@ -47,7 +45,6 @@ impl ServiceDescription {
 
 /// One call to a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CallView {
     /// Its operation.
     pub id: OperationId,

@@ -15,13 +15,13 @@ pub(super) struct AnswerRun {
 
 impl AnswerRun {
     /// The run that contradicts the first wrong answer, or else the real run until it has confirmed every answer.
-    pub(super) fn of_result(opened: &Opened) -> Self {
+    pub(super) fn for_result(opened: &Opened) -> Self {
         let questions = &opened.exercise.questions;
         let end = opened.exercise.scenario.until;
         let verdict = |question: &Question| opened.verdicts.get(&question.id);
         let see = |question: &Question| verdict(question).and_then(|verdict| verdict.see);
         if let Some(wrong) = questions.iter().find(|question| verdict(question).is_some_and(|one| !one.is_right)) {
-            return Self::of_wrong(opened, Some(wrong), see(wrong).unwrap_or(end));
+            return Self::for_wrong_answer(opened, Some(wrong), see(wrong).unwrap_or(end));
         }
         let answers = questions.iter().filter_map(|question| given(opened, question));
         let checks = answers.flat_map(|answer| &answer.expectations).map(|expectation| expectation.at);
@@ -29,7 +29,7 @@ impl AnswerRun {
     }
 
     /// The run that contradicts a wrong answer at this time.
-    pub(super) fn of_wrong(opened: &Opened, question: Option<&Question>, at: Span) -> Self {
+    pub(super) fn for_wrong_answer(opened: &Opened, question: Option<&Question>, at: Span) -> Self {
         let exercise = &opened.exercise;
         // If only some answers change the run, the changes are the grader's means of testing them, and the question is
         // about the real run.

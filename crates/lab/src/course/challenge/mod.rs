@@ -293,7 +293,7 @@ impl Challenge {
             }
             Message::See(question, at) => {
                 let asked = exercise.questions.iter().find(|one| one.id == question);
-                self.play_answer(opened, AnswerRun::of_wrong(opened, asked, at));
+                self.play_answer(opened, AnswerRun::for_wrong_answer(opened, asked, at));
             }
         }
     }
@@ -342,7 +342,7 @@ impl Challenge {
         let exercise = &opened.exercise;
         if exercise.kind.is_of_questions() {
             if opened.shows_answers() {
-                self.play_answer(opened, AnswerRun::of_result(opened));
+                self.play_answer(opened, AnswerRun::for_result(opened));
             }
         } else if let Some(criterion) = decisive(exercise, grade, |id| opened.counterexamples.contains_key(id)) {
             self.show_criterion(opened, &criterion.id);
@@ -350,7 +350,8 @@ impl Challenge {
             self.is_testing = false;
             self.restart(opened);
             self.notice = Some("This design meets every criterion.".to_owned());
-            self.review = opened.last_submission.as_ref().and_then(|design| Review::of_solved_design(exercise, design));
+            self.review =
+                opened.last_submission.as_ref().and_then(|design| Review::for_solved_design(exercise, design));
             self.review.iter_mut().for_each(Review::replay);
         }
     }
@@ -361,8 +362,8 @@ impl Challenge {
         let graded = opened.grade.iter().flat_map(|grade| &grade.criteria).find(|graded| graded.id == id);
         self.menu = None;
         self.review = graded.and_then(|graded| match opened.counterexamples.get(id) {
-            Some(run) => Review::of_missed(exercise, criterion, run, &graded.found),
-            None => Review::of_met(exercise, criterion, opened.last_submission.as_ref()?, &graded.found),
+            Some(run) => Review::for_missed(exercise, criterion, run, &graded.found),
+            None => Review::for_met(exercise, criterion, opened.last_submission.as_ref()?, &graded.found),
         });
         self.review.iter_mut().for_each(Review::replay);
     }

@@ -45,7 +45,7 @@ pub(super) fn decisive<'a>(
 
 impl Review {
     /// The run that meets a criterion. `found` is what the grade says about it.
-    pub(super) fn of_met(
+    pub(super) fn for_met(
         exercise: &Exercise,
         criterion: &Criterion,
         submission: &Submission,
@@ -54,11 +54,11 @@ impl Review {
         let session = exercise.graded_run(submission, criterion).ok()?;
         let (at, _) = criterion.deciding_moment(&session)?;
         let steps = narrated(&session, Span::ZERO, at);
-        Self::new(exercise, session, criterion, true, &Finding::of(found).reason, steps)
+        Self::new(exercise, session, criterion, true, &Finding::from_found(found).reason, steps)
     }
 
     /// A run in which a design that passes survives its failure.
-    pub(super) fn of_solved_design(exercise: &Exercise, submission: &Submission) -> Option<Self> {
+    pub(super) fn for_solved_design(exercise: &Exercise, submission: &Submission) -> Option<Self> {
         let run = exercise.withstood_failure(submission)?;
         let criterion = exercise.criteria.iter().find(|criterion| criterion.id == run.criterion)?;
         let steps = narrated(&run.session, run.from, run.session.now().since(run.session.start()));
@@ -67,7 +67,7 @@ impl Review {
     }
 
     /// The run that misses a criterion. `found` is what the grade says about it.
-    pub(super) fn of_missed(
+    pub(super) fn for_missed(
         exercise: &Exercise,
         criterion: &Criterion,
         run: &Counterexample,
@@ -87,7 +87,7 @@ impl Review {
         } else {
             opening(run.from).into_iter().chain(written_steps).collect()
         };
-        Self::new(exercise, session, criterion, false, &Finding::of(found).reason, steps)
+        Self::new(exercise, session, criterion, false, &Finding::from_found(found).reason, steps)
     }
 
     fn new(

@@ -59,7 +59,7 @@ impl Takeaway {
         let rerun =
             before.map_or_else(|| "A rerun without it".to_owned(), |value| format!("A rerun with “{value}” instead"));
         let found = match missed {
-            Some(missed) => format!("{rerun} misses a goal. {}", Finding::of(&missed.found).reason),
+            Some(missed) => format!("{rerun} misses a goal. {}", Finding::from_found(&missed.found).reason),
             None => format!("{rerun} meets every goal too, so this change is not needed."),
         };
         (name, found)

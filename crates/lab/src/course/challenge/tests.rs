@@ -84,8 +84,8 @@ fn submit(exercise: &Exercise, submission: &Submission) -> (Grade, Option<Review
     let review = decisive(exercise, &grade, |id| run_of(id).is_some()).and_then(|criterion| {
         let found = &grade.criteria.iter().find(|one| one.id == criterion.id).unwrap().found;
         match run_of(&criterion.id) {
-            Some(run) => Review::of_missed(exercise, criterion, run, found),
-            None => Review::of_met(exercise, criterion, submission, found),
+            Some(run) => Review::for_missed(exercise, criterion, run, found),
+            None => Review::for_met(exercise, criterion, submission, found),
         }
     });
     (grade, review)
@@ -179,7 +179,7 @@ fn the_website_is_solved_with_the_panels_controls() {
 fn a_design_that_passes_is_compared_with_the_authors() {
     let exercise = challenge("eight-nines");
     let differences = |index: usize| {
-        Takeaway::new(&exercise, &Submission::of(&exercise, exercise.solutions.get(index)))
+        Takeaway::new(&exercise, &Submission::from_exercise(&exercise, exercise.solutions.get(index)))
             .unwrap()
             .differences()
             .unwrap()
@@ -212,7 +212,7 @@ fn the_stage_agrees_with_a_lost_write_and_with_a_stale_read() {
     assert!(split.playback.run.clock().as_micros() > 2_500_000 && primaries.count() == 1);
     let stale = solved("get-a-stale-read");
     let session = stale.playback.session();
-    assert!(format!("{:?}", Scene::of(session, &session.view(), Detail::default(), None)).contains("not applied"));
+    assert!(format!("{:?}", Scene::new(session, &session.view(), Detail::default(), None)).contains("not applied"));
 }
 
 #[test]
@@ -228,7 +228,7 @@ fn an_untouched_design_is_shown_the_run_that_fails_it() {
 fn a_replay_begins_before_the_fault_and_ends_where_its_result_shows() {
     let reviewed = |id: &str| {
         let exercise = challenge(id);
-        submit(&exercise, &Submission::of(&exercise, exercise.wrong.first())).1.unwrap()
+        submit(&exercise, &Submission::from_exercise(&exercise, exercise.wrong.first())).1.unwrap()
     };
     let mut killed = reviewed("stop-all-writes");
     let first_server = |review: &Review| review.playback.run.view().servers[0].status;
@@ -374,7 +374,7 @@ fn after_answers(exercise: &Exercise, first: Option<&str>) -> AnswerRun {
     opened.answers.extend(first.map(|answer| (exercise.questions[0].id.clone(), answer.to_owned())));
     let mut deciding = Deciding::from(own);
     while opened.decide(&mut deciding) {}
-    AnswerRun::of_result(&opened)
+    AnswerRun::for_result(&opened)
 }
 
 #[test]
@@ -397,8 +397,8 @@ fn a_wrong_answer_plays_another_run_only_if_the_question_is_about_other_runs() {
 #[test]
 fn every_solved_design_is_played_through_its_failure() {
     for exercise in challenges(Kind::Build) {
-        let submission = Submission::of(&exercise, exercise.solutions.first());
-        let mut review = Review::of_solved_design(&exercise, &submission).unwrap();
+        let submission = Submission::from_exercise(&exercise, exercise.solutions.first());
+        let mut review = Review::for_solved_design(&exercise, &submission).unwrap();
         let conclusion = review.conclusion().unwrap().to_owned();
         let end = review.playback.run.clock();
         let events = review.playback.session().events();

@@ -36,7 +36,7 @@ impl CourseMode {
 }
 
 fn in_exercise(act: &Act, opened: &Opened, session: &Session, is_playing: bool, out: &mut Effects) -> Routing {
-    let limits = TimeLimits::of(opened, session);
+    let limits = TimeLimits::new(opened, session);
     match act {
         Act::Playback(PlaybackAct::TogglePlay | PlaybackAct::Step) if !is_playing && limits.is_at_end() => {
             out.info(opened.pause_reason());

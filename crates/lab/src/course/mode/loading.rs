@@ -120,7 +120,7 @@ impl CourseState {
                 self.begin_exercise(exercise, initial, out);
             }
             Err(failure) => {
-                let failure = failure.of_exercise(is_course_site() && !is_revision);
+                let failure = failure.exercise_error(is_course_site() && !is_revision);
                 embedding::emit("replicarium-failed", &failure.message);
                 self.error = Some(failure);
                 self.close_exercise(session, out);

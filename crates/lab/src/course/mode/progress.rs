@@ -107,7 +107,7 @@ impl CourseState {
     pub(super) fn report_to_platform(&self) {
         let Some(map) = &self.map else { return };
         let open = self.open_exercise().map(|exercise| exercise.id.as_str());
-        if let Some(report) = Report::of(&self.progress, &self.learner(), map, &self.outline, open) {
+        if let Some(report) = Report::new(&self.progress, &self.learner(), map, &self.outline, open) {
             if self.progress_store.is_blocked() { report.without_progress() } else { report }.send();
         }
     }

@@ -19,7 +19,7 @@ pub(super) struct TimeLimits {
 }
 
 impl TimeLimits {
-    pub(super) fn of(opened: &Opened, session: &Session) -> Self {
+    pub(super) fn new(opened: &Opened, session: &Session) -> Self {
         let start = session.start();
         let end = opened.bound().map(|at| start + at);
         let deadline = opened.last_command_at().map(|at| start + at);
@@ -52,7 +52,7 @@ impl TimeLimits {
 impl CourseMode {
     /// The next time at which the open exercise pauses the run.
     pub(crate) fn next_pause(&self, session: &Session) -> Option<Time> {
-        let limits = TimeLimits::of(self.opened()?, session);
+        let limits = TimeLimits::new(self.opened()?, session);
         let deadline = limits.deadline.filter(|at| limits.now < *at);
         limits.end.into_iter().chain(deadline).min()
     }
@@ -60,7 +60,7 @@ impl CourseMode {
     /// Pauses if the frame that began at `from` has reached a limit.
     pub(crate) fn pause_at_limit(&self, from: Time, session: &Session, out: &mut Effects) {
         let Some(opened) = self.opened() else { return };
-        let limits = TimeLimits::of(opened, session);
+        let limits = TimeLimits::new(opened, session);
         if limits.is_at_end() {
             out.pause();
             offer_rewind(Toast::info(opened.pause_reason()), out);

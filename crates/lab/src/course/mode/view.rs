@@ -131,7 +131,8 @@ impl CourseMode {
                 act,
             })
         } else {
-            let related = if course.source == Source::BuiltIn { Related::of_lesson(&opened.exercise.id) } else { None };
+            let related =
+                if course.source == Source::BuiltIn { Related::for_lesson(&opened.exercise.id) } else { None };
             let is_next = |id: &str| next_exercise.as_ref().is_some_and(|entry| entry.id == id);
             let challenge = opened.exercise.challenge.clone().filter(|id| course.offers(id) && !is_next(id));
             html! { <Lesson key="lesson" opened={opened.clone()} name={course.name()} {challenge} {next_exercise} {related} {measurements} {act} /> }

@@ -31,7 +31,7 @@ impl CourseState {
     pub(super) fn code_checked(&mut self, json: &str) {
         let Some(exercise) = self.workshop.clone() else { return };
         let Ok(checked) = serde_json::from_str::<Checked>(json) else { return };
-        let submission = Submission::of_code(&exercise, &checked.source);
+        let submission = Submission::with_code(&exercise, &checked.source);
         let grade = checked.grade(&exercise, self.name());
         self.progress_store.note_work(&exercise.id);
         let submission = self.change_progress(|progress, learner, now| {

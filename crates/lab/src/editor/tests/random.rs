@@ -259,7 +259,7 @@ fn check_copy(copy: &Exercise, full: &Exercise) -> Result<(), String> {
     }
     ensure(!full.solutions.is_empty(), "nothing shows that the copy can be solved")?;
     for solution in &full.solutions {
-        ensure(graded(Submission::of(copy, Some(solution)))?.passed, "the teacher's own move fails")?;
+        ensure(graded(Submission::from_exercise(copy, Some(solution)))?.passed, "the teacher's own move fails")?;
         let scenario = copy.varied(&solution.overrides).map_err(|error| error.to_string())?;
         let is_in_time = solution.commands.iter().all(|timed| timed.at < Time::ZERO + scenario.until);
         let is_accepted = Attempt::run(&scenario, copy.seed, &solution.commands).refused.is_empty();

@@ -24,7 +24,7 @@ struct Curve {
 }
 
 impl Curve {
-    fn of(series: &CopiesOverTime, index: usize, file: FileId) -> Self {
+    fn new(series: &CopiesOverTime, index: usize, file: FileId) -> Self {
         let points = series.points.iter().filter_map(|point| Some((point.at, *point.counts.get(index)?))).collect();
         Self { file, points }
     }
@@ -76,7 +76,7 @@ pub(super) fn charts(figures: &Figures) -> Html {
     let series = &figures.metrics.copies;
     let most = series.points.iter().flat_map(|point| point.counts.iter().copied()).max().unwrap_or(0);
     let rows = series.files.iter().enumerate().map(|(index, file)| {
-        let curve = Curve::of(series, index, *file);
+        let curve = Curve::new(series, index, *file);
         let name = figures.names.get(index).cloned().unwrap_or_default();
         let path = curve.path(figures.metrics.from, figures.metrics.until, most);
         let last = curve.points.last().map_or_else(|| "–".to_owned(), |(_, count)| count.to_string());

@@ -28,7 +28,7 @@ pub(crate) struct Figures {
 }
 
 impl Figures {
-    pub(crate) fn of(session: &Session, view: &View) -> Self {
+    pub(crate) fn new(session: &Session, view: &View) -> Self {
         let metrics = session.metrics();
         let names = metrics.copies.files.iter().map(|file| session.file_name(*file).to_owned()).collect();
         let servers = view.servers.iter().map(|server| server.id);

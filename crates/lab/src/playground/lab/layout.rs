@@ -230,8 +230,8 @@ impl Lab {
                 let given = session.commands().len() as u64;
                 html! { <CommandDialog key="command" {view} scenario={session.scenario().clone()} {given} locks={self.course.locks()} {act} /> }
             }
-            Dialog::Write(draft) => dialogs::write::of_draft(draft, session, view, act),
-            Dialog::Copy(server, file) => dialogs::write::of_copy(*server, *file, session, view, act),
+            Dialog::Write(draft) => dialogs::write::draft_dialog(draft, session, view, act),
+            Dialog::Copy(server, file) => dialogs::write::copy_dialog(*server, *file, session, view, act),
             Dialog::NewCluster => html! { <NewClusterDialog key="new-cluster" {act} /> },
         }
     }

@@ -183,7 +183,7 @@ impl Lab {
 
     fn apply(&mut self, mut command: Command, out: &mut Effects) {
         let is_exercise = self.runs.is_attempt();
-        let Some(change) = CopyChange::of(&command) else {
+        let Some(change) = CopyChange::from_command(&command) else {
             if !is_exercise {
                 adapt_new_file(&mut command, self.runs.session(), &self.monitor.snapshot().live);
             }

@@ -93,7 +93,11 @@ pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Sec
         sections.push(Section {
             title: format!("Client {number}"),
             is_open: false,
-            settings: CLIENT.iter().filter(|row| has(row, client)).map(|row| of_client(row, number, client)).collect(),
+            settings: CLIENT
+                .iter()
+                .filter(|row| has(row, client))
+                .map(|row| client_setting(row, number, client))
+                .collect(),
         });
     }
     sections.push(Section {
@@ -241,7 +245,7 @@ fn has(row: &Row, client: &ClientSettings) -> bool {
 
 /// The copies of an initial file. If its only copy is on a named server, that is the one choice for a single copy.
 fn copies(key: &str, placement: Placement) -> Setting {
-    let mut copies = setting(&FILE, key, values::of_placement(placement).into());
+    let mut copies = setting(&FILE, key, values::copies_value(placement).into());
     if let Placement::OneServer(server) = placement.fixed() {
         copies.choices.retain(|choice| choice.value != copies.now);
         if let Some(single) = copies.choices.iter_mut().find(|choice| choice.value == "1") {
@@ -251,7 +255,7 @@ fn copies(key: &str, placement: Placement) -> Setting {
     copies
 }
 
-fn of_client(row: &Row, number: usize, client: &ClientSettings) -> Setting {
+fn client_setting(row: &Row, number: usize, client: &ClientSettings) -> Setting {
     let key = row.key.replace('#', &number.to_string());
     let value = reading::client_value(row.key, client);
     setting(row, &key, value)

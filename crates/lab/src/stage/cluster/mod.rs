@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world;
 use replicarium_player::overview::Narrated as _;
-use replicarium_player::view::picture_of_table;
+use replicarium_player::view::table_drawing;
 use replicarium_session::Session;
 use replicarium_stage::export::{Drawing, Surroundings};
 use replicarium_stage::layout::Adjustments;
@@ -168,7 +168,7 @@ impl ClusterView {
         let own = self.table.as_deref().and_then(Overview::verdicts).filter(|_| is_same_view);
         let earlier = own.unwrap_or(&snapshot.verdicts);
         let mut overview = if is_exercise {
-            Overview::of_exercise(session, earlier)
+            Overview::for_exercise(session, earlier)
         } else {
             Overview::with(session, earlier, &self.undo)
         };
@@ -194,7 +194,7 @@ impl ClusterView {
     pub(crate) fn picture(&self, snapshot: &Snapshot) -> Option<Drawing> {
         if self.table.is_some() {
             let caption = gloo::utils::document().query_selector(".table-box [data-testid=caption]").ok()?;
-            return picture_of_table(&self.table_root.cast()?, caption.as_slice());
+            return table_drawing(&self.table_root.cast()?, caption.as_slice());
         }
         self.stage.stage().picture(&snapshot.scene, &snapshot.live, snapshot.traffic(), &Surroundings::default())
     }

@@ -14,7 +14,7 @@ use super::Topic;
 /// Chooses among the claims of free play. No bad news is left out.
 pub(crate) fn headline(mut claims: Vec<TableClaim>, topic: Topic, session: &Session, grid: &Grid) -> Vec<TableClaim> {
     if topic.is_of_website() {
-        return of_website(claims, session);
+        return website_claims(claims, session);
     }
     if topic.number().is_none() {
         return claims;
@@ -28,7 +28,7 @@ pub(crate) fn headline(mut claims: Vec<TableClaim>, topic: Topic, session: &Sess
 }
 
 /// Where the instances run is plain from the table, unless a kill has just left that open. Some claim always stays.
-fn of_website(mut claims: Vec<TableClaim>, session: &Session) -> Vec<TableClaim> {
+fn website_claims(mut claims: Vec<TableClaim>, session: &Session) -> Vec<TableClaim> {
     let is_after_fault = given(session).next_back().is_some_and(Command::is_fault);
     let first = claims.first().cloned();
     claims.retain(|claim| match claim {

@@ -23,7 +23,7 @@ pub(crate) const STEPS: LaterSteps = LaterSteps {
     update_verdicts: Verdicts::updated,
     are_verdicts_current: Verdicts::are_current,
     follow_visitors: Table::follow_visitors,
-    monitor: Monitor::of,
+    monitor: Monitor::new,
 };
 
 fn is_done(guide: &Guide, situation: &Situation<'_>) -> bool {
@@ -100,7 +100,7 @@ fn make_a_mistake(sample: &FileRow, situation: &Situation<'_>) -> Advice {
     }
     let name = &sample.name;
     // With an older backup, the restore would also undo the visitor's own writes.
-    let is_backup_current = !RestorePreview::of(situation.view, situation.grid, None).undoes_writes()
+    let is_backup_current = !RestorePreview::new(situation.view, situation.grid, None).undoes_writes()
         || matches!(given(situation.session).next_back(), Some(Command::Backup { .. }));
     if sample.backup.is_some() && is_backup_current {
         let delete = Command::Delete { file: name.clone() };

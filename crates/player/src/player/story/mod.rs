@@ -175,7 +175,7 @@ impl Story {
         self.saved_writes.clear();
         self.selectors = settings::selectors(session.scenario());
         let is_changed = session.scenario() != self.run.session().scenario();
-        let next = Run::of_story(session, &self.run);
+        let next = Run::for_story(session, &self.run);
         self.run = if is_changed { next.after(&self.run) } else { next };
         if let Some(write) = self.own_file.clone()
             && let Err(sentence) = self.act(write, context)

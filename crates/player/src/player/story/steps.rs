@@ -45,9 +45,9 @@ impl Story {
             Beginning::WithoutSteps => return Ok(()),
         };
         let is_fixed = is_rerun(self.run.session().scenario());
-        self.steps = Some(match Walkthrough::of(self.run.session()) {
+        self.steps = Some(match Walkthrough::from_session(self.run.session()) {
             Ok(Some(steps)) if matches!(beginning, Beginning::Failure) => {
-                steps.of_search(if is_fixed { FIXED } else { HEALTHY })
+                steps.with_search_opening(if is_fixed { FIXED } else { HEALTHY })
             }
             Ok(Some(steps)) => steps,
             // The run of a link is worth showing even without its story.

@@ -31,11 +31,11 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     let player = &visitor.player;
     let grid = &player.mode().table().expect("the front page shows a table").grid;
     if let Some(dialog) = player.dialog() {
-        let mut controls = of_dialog(dialog, grid, entry);
+        let mut controls = dialog_controls(dialog, grid, entry);
         controls.push(control("close", Message::Close));
         return controls;
     }
-    let mut controls: Vec<Control> = grid.requests().into_iter().map(of_table).collect();
+    let mut controls: Vec<Control> = grid.requests().into_iter().map(table_control).collect();
     let upload = Upload { name: entry.name.clone(), content: entry.content.clone(), notice: None };
     controls.push(control("picture", RunMessage::Uploaded(upload)));
     controls.extend(player.mode().can_undo().then(|| control("undo", RunMessage::Undo)));
@@ -64,7 +64,7 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     controls
 }
 
-fn of_table(request: Request) -> Control {
+fn table_control(request: Request) -> Control {
     let id = match request {
         Request::Give(Command::AddServer { .. }) => "add",
         Request::Give(Command::SetCopies { .. }) | Request::Explain(_) => "copies",
@@ -77,7 +77,7 @@ fn of_table(request: Request) -> Control {
     Control::new(id, &format!("{request:?}"), Message::Request(request))
 }
 
-fn of_dialog(dialog: &Dialog, grid: &Grid, entry: &Entry) -> Vec<Control> {
+fn dialog_controls(dialog: &Dialog, grid: &Grid, entry: &Entry) -> Vec<Control> {
     let write =
         |name: &str| control("file-write", RunMessage::Act(Action::WriteFile(name.to_owned(), entry.content.clone())));
     match dialog {

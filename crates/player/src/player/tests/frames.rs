@@ -68,7 +68,7 @@ fn calls_build_no_picture_and_only_a_new_text_is_drawn() {
             moves += usize::from(visitor.visitors().bars != bars_before);
 
             let shown = monitor(&visitor.player);
-            let now = Monitor::of(visitor.session(), visitor.grid(), &shown.verdicts).unwrap();
+            let now = Monitor::new(visitor.session(), visitor.grid(), &shown.verdicts).unwrap();
             assert_eq!((&shown.visitors, &shown.queues, &shown.dots), (&now.visitors, &now.queues, &now.dots));
         }
         assert!(draws <= most_draws && moves > FRAMES / 2, "{instances} instances: {draws} draws, {moves} moves");

@@ -34,7 +34,7 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
     check_lines(&picture.caption(), &picture.table.advice.text)?;
     check_essentials(picture)?;
     let session = free_play.narrated_session();
-    let judge = Judge { is_at_rest: free_play.is_over(), ..Judge::of(session) };
+    let judge = Judge { is_at_rest: free_play.is_over(), ..Judge::from_session(session) };
     if let Some(claim) = picture.claims.iter().chain(&picture.table.advice.claims).find(|claim| !judge.holds(claim)) {
         return Err(format!("this is false: {}", claim.sentence()));
     }
@@ -96,7 +96,7 @@ fn copy_on<'a>(server: &'a ServerView, name: &str) -> Option<&'a CopyView> {
 }
 
 impl<'a> Judge<'a> {
-    fn of(session: &'a Session) -> Self {
+    fn from_session(session: &'a Session) -> Self {
         Self { session, view: session.view(), is_at_rest: false }
     }
 
@@ -194,12 +194,12 @@ impl<'a> Judge<'a> {
 
     fn holds(&self, claim: &TableClaim) -> bool {
         match claim {
-            TableClaim::Server(server, fact) => self.of_server(*server, fact),
+            TableClaim::Server(server, fact) => self.server_fact_holds(*server, fact),
             TableClaim::Servers(servers, state) => servers.iter().all(|server| self.has_state(*server, *state)),
-            TableClaim::File(name, fact) => self.of_file(name, fact),
+            TableClaim::File(name, fact) => self.file_fact_holds(name, fact),
             TableClaim::Files(names, fate) => names.iter().all(|name| self.has_fate(name, *fate)),
-            TableClaim::Request(name, kind, fact) => self.of_request(name, *kind, fact),
-            TableClaim::Cluster(fact) => self.of_cluster(fact),
+            TableClaim::Request(name, kind, fact) => self.request_fact_holds(name, *kind, fact),
+            TableClaim::Cluster(fact) => self.cluster_fact_holds(fact),
             TableClaim::OfService(name, fact) => super::judge_services::holds(self.session, name, fact),
             // They are about a copy of the world.
             TableClaim::Attack(_) => true,
@@ -216,11 +216,13 @@ impl<'a> Judge<'a> {
         self.status(server) == Some(status) && self.is_reachable(server) == (state == ServerState::Running)
     }
 
-    fn of_server(&self, server: ServerId, fact: &ServerFact) -> bool {
+    fn server_fact_holds(&self, server: ServerId, fact: &ServerFact) -> bool {
         let status = self.status(server);
-        let earlier_status = || Judge::of(&self.before_action()).status(server);
+        let earlier_status = || Judge::from_session(&self.before_action()).status(server);
         match fact {
-            ServerFact::Silent(role) => !self.is_reachable(server) && self.of_cluster(&ClusterFact::Electing(role)),
+            ServerFact::Silent(role) => {
+                !self.is_reachable(server) && self.cluster_fact_holds(&ClusterFact::Electing(role))
+            }
             ServerFact::Joined => status.is_some() && earlier_status().is_none(),
             ServerFact::Leaving => status.is_some() && !self.session.is_staying(server),
             ServerFact::Removed => status.is_none(),
@@ -234,7 +236,7 @@ impl<'a> Judge<'a> {
         }
     }
 
-    fn of_file(&self, name: &str, fact: &FileFact) -> bool {
+    fn file_fact_holds(&self, name: &str, fact: &FileFact) -> bool {
         match fact {
             FileFact::StoredOn(servers) | FileFact::ShardsOn(servers) => self.is_stored_on(name, servers),
             FileFact::Redundant => self.usable(name).len() > 1,
@@ -252,11 +254,11 @@ impl<'a> Judge<'a> {
                 one != other
             }
             FileFact::HadLastCopy(server) => {
-                let had_it = Judge::of(&self.before_action()).anywhere(name).contains(server);
+                let had_it = Judge::from_session(&self.before_action()).anywhere(name).contains(server);
                 had_it && self.anywhere(name).is_empty() && self.in_backup(name).is_none()
             }
             FileFact::SavedByCopy => {
-                let earlier = Judge::of(&self.before_action()).anywhere(name);
+                let earlier = Judge::from_session(&self.before_action()).anywhere(name);
                 let was_hit = matches!(self.last_command(), Some(Command::Kill { server }) if earlier.contains(server));
                 was_hit && !self.usable(name).is_empty()
             }
@@ -306,7 +308,7 @@ impl<'a> Judge<'a> {
         operations.iter().all(|one| !probes.contains(&one.id) || matches!(one.outcome, OutcomeView::Ok { .. }))
     }
 
-    fn of_request(&self, name: &str, kind: OperationKind, fact: &RequestFact) -> bool {
+    fn request_fact_holds(&self, name: &str, kind: OperationKind, fact: &RequestFact) -> bool {
         let mut operations = self.view.operations.iter().filter(|one| one.started == self.action_time());
         let Some(operation) = operations.rfind(|one| *one.name == *name && one.kind == kind) else { return false };
         match (fact, &operation.outcome) {
@@ -325,7 +327,7 @@ impl<'a> Judge<'a> {
         }
     }
 
-    fn of_cluster(&self, fact: &ClusterFact) -> bool {
+    fn cluster_fact_holds(&self, fact: &ClusterFact) -> bool {
         let names = || self.view.ledger.rows.iter().map(|row| row.name.as_str());
         let recovery = self.session.recoveries().last();
         match fact {
@@ -495,7 +497,7 @@ impl<'a> Judge<'a> {
 #[test]
 fn the_judge_notices_false_claims() {
     let visitor = Visitor::after_opening();
-    let judge = Judge::of(visitor.session());
+    let judge = Judge::from_session(visitor.session());
     let draft = || "draft.txt".to_owned();
     let notes = || "notes.txt".to_owned();
     for claim in [

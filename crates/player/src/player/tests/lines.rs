@@ -177,7 +177,7 @@ fn the_caption_of_every_built_in_run_fits_and_names_its_losses() {
         let mut session = Session::new(&Arc::clone(scenario), scenario.seed);
         for quarter in 1..=4 {
             session.advance(session.start() + Span::from_micros(scenario.until.as_micros() * quarter / 4));
-            let Overview { caption, table, .. } = Overview::of(&session);
+            let Overview { caption, table, .. } = Overview::from_session(&session);
             let has_loss = table.grid.warnings().to_lowercase().contains("lost:");
             assert!(!has_loss || caption.text().contains("lost"), "{}: {}", scenario.slug, caption.text());
             failures.extend(check_lines(&caption, &table.advice.text).err());

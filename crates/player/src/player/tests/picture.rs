@@ -101,7 +101,7 @@ fn the_badge_moves_only_after_the_silence_is_noticed_and_any_table_of_that_momen
     let seen = watch(&mut visitor, |visitor| {
         let Table { grid, transfers, .. } = table(visitor);
         if !visitor.free_play().is_picture_behind() {
-            assert_eq!(Overview::of(visitor.session()).table.grid.failovers, grid.failovers);
+            assert_eq!(Overview::from_session(visitor.session()).table.grid.failovers, grid.failovers);
         }
         let state = match (grid.failovers[0].phase, transfers.iter().any(Transfer::is_badge)) {
             (FailoverPhase::Silent, false) => "silent",

@@ -42,7 +42,7 @@ pub(super) const LOADED: Environment = Environment {
     // A full search is slow, and its first trials are the likeliest to lose a write.
     begin_attack: Some(|session, order| attack::begin(session, order, 3)),
     narration: Some(NARRATION),
-    make_table: Some(|run| Overview::of_story(run).table),
+    make_table: Some(|run| Overview::for_story(run).table),
     judge: None,
 };
 
@@ -89,8 +89,11 @@ impl Visitor {
     fn start(tab: Tab, disk: Rc<Disk>, saver: Saver, environment: Environment) -> Self {
         assert!(finish(STORIES.load()).is_ok());
         let record = Record::clone(&saver.record());
-        let first =
-            if tab.is_website { source::website().unwrap() } else { Source::of(Arc::new(Scenario::free_play())) };
+        let first = if tab.is_website {
+            source::website().unwrap()
+        } else {
+            Source::from_scenario(Arc::new(Scenario::free_play()))
+        };
         let source = record.run().map_or(first, Source::Saved);
         let options = Options { is_front: true, has_usual_buttons: true, ..Options::in_page(source, BUTTONS.to_vec()) };
         let mut visitor =

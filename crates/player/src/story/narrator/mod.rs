@@ -116,7 +116,7 @@ impl Narrator {
             acknowledged: Vec::new(),
             primaries: Vec::new(),
             successors: Vec::new(),
-            focus: Focus::of(session),
+            focus: Focus::from_session(session),
             catching_up: CatchUps::default(),
             elections: session.consensus_view().map(|_| Elections::default()),
             tracker: session.description().has(Property::AnyMemberServes).then(QuorumTracker::default),
@@ -174,7 +174,7 @@ impl Narrator {
         let mut has_changed = false;
         self.takeover = takeover_time(session);
         if events.len() > self.read {
-            self.focus = Focus::of(session);
+            self.focus = Focus::from_session(session);
         }
         for event in events.skip(self.read) {
             if self.takeover.is_some_and(|at| event.at >= at) {

@@ -92,7 +92,7 @@ impl Narrator {
                 (is_news && !is_early).then_some(Beat::Request(Request { operation, client, kind, file }))
             }
             EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. }
-                if self.tracker.is_some() && Vocabulary::of(session.description()) != Vocabulary::Sites =>
+                if self.tracker.is_some() && Vocabulary::from_protocol(session.description()) != Vocabulary::Sites =>
             {
                 None
             }

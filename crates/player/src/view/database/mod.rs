@@ -310,7 +310,7 @@ impl Database {
 
     fn player(&self, ctx: &Context<Self>) -> Option<Html> {
         let scenario = &self.selected_row()?.scenario;
-        let source = Source::of(Arc::clone(scenario));
+        let source = Source::from_scenario(Arc::clone(scenario));
         let options = Options {
             step: Some(0),
             plays_steps: self.story_starts > 0,

@@ -26,7 +26,7 @@ pub(super) struct Example {
 }
 
 impl Example {
-    pub(super) fn of(slug: &'static str) -> Option<Self> {
+    pub(super) fn from_slug(slug: &'static str) -> Option<Self> {
         if slug == WEBSITE {
             return Some(Self {
                 slug,
@@ -58,10 +58,10 @@ mod tests {
     fn every_example_has_a_picture_of_its_own() {
         let mut pictures: Vec<(&str, Picture)> = Vec::new();
         let mut alike = Vec::new();
-        for example in GALLERY.stories().chain([WEBSITE]).filter_map(Example::of) {
+        for example in GALLERY.stories().chain([WEBSITE]).filter_map(Example::from_slug) {
             let slug = example.slug;
             assert!(slug == WEBSITE || GALLERY.key_step(slug).is_some(), "{slug} has no key step");
-            let picture = Picture::of(example.scenario, example.key_moment());
+            let picture = Picture::new(example.scenario, example.key_moment());
             let picture = picture.unwrap_or_else(|| panic!("{slug} doesn't reach its key step"));
             alike.extend(pictures.iter().filter(|(_, other)| *other == picture).map(|(other, _)| (*other, slug)));
             pictures.push((slug, picture));

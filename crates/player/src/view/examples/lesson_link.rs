@@ -52,7 +52,7 @@ mod tests {
     fn only_the_lessons_of_the_course_are_listed() {
         let text = include_str!("../../../../../exercises/redundancy-for-speed.toml");
         let lesson = Exercise::parse("redundancy-for-speed.toml", text).unwrap();
-        let outline = Outline::of("Speed", std::slice::from_ref(&lesson.id)).unwrap();
+        let outline = Outline::new("Speed", std::slice::from_ref(&lesson.id)).unwrap();
         let map = outline.published(&[lesson]).unwrap();
         assert!(lists(&map, "redundancy-for-speed"));
         assert!(!lists(&map, "redundancy"));

@@ -42,7 +42,7 @@ fn about(scenario: &Scenario) -> Html {
 
 /// The links from a story to its lesson and its page of the manual.
 fn links(slug: &str) -> Html {
-    let Some(related) = Related::of_story(slug) else { return Html::default() };
+    let Some(related) = Related::for_story(slug) else { return Html::default() };
     html! {
         <p class="related">
             if let Some(id) = related.lesson() { <LessonLink {id} /> }

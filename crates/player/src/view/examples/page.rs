@@ -95,7 +95,7 @@ impl Component for Page {
 
 impl Page {
     fn found(&self, topic: &'static GalleryTopic) -> impl Iterator<Item = Example> {
-        let all = topic.scenarios.iter().flat_map(|card| GALLERY.on_card(card)).filter_map(Example::of);
+        let all = topic.scenarios.iter().flat_map(|card| GALLERY.on_card(card)).filter_map(Example::from_slug);
         all.filter(|example| search::matches(&self.query, &topic.title, *example))
     }
 
@@ -135,7 +135,7 @@ impl Page {
 
     fn cards(&self, topic: &'static GalleryTopic) -> Html {
         let card = |slug: &'static String| {
-            let examples: Vec<Example> = GALLERY.on_card(slug).filter_map(Example::of).collect();
+            let examples: Vec<Example> = GALLERY.on_card(slug).filter_map(Example::from_slug).collect();
             examples.split_first().map(|(example, similar)| self.card(*example, similar))
         };
         html! { <ul>{ for topic.scenarios.iter().filter_map(card) }</ul> }

@@ -36,7 +36,7 @@ mod tests {
 
     #[test]
     fn every_word_must_start_a_word_in_any_case_and_order() {
-        let finds = |query| matches(query, "Consensus", Example::of("raft-election").unwrap());
+        let finds = |query| matches(query, "Consensus", Example::from_slug("raft-election").unwrap());
         for query in ["", " ", "LEADER raft", "elect", "elections", "consensus", "raft-election"] {
             assert!(finds(query), "{query}");
         }
@@ -57,7 +57,7 @@ mod tests {
             ("RAID", "erasure-any-two"),
             ("eventual consistency", "sites-counter"),
         ] {
-            let finds = |slug| matches(query, "", Example::of(slug).unwrap());
+            let finds = |slug| matches(query, "", Example::from_slug(slug).unwrap());
             assert!(finds(slug) && !finds("lossy-links"), "{query}");
         }
     }

@@ -19,8 +19,8 @@ pub(crate) struct Contents {
 }
 
 impl Contents {
-    pub(crate) fn of(run: &Run) -> Self {
-        let mut overview = Overview::of_story(run);
+    pub(crate) fn from_run(run: &Run) -> Self {
+        let mut overview = Overview::for_story(run);
         let table = &mut overview.table;
         table.advice.meant = None;
         // A mark could give the answer away.
@@ -77,7 +77,7 @@ mod tests {
         session.advance(session.now() + Span::from_millis(500));
         let run = Run::new(session);
         let is_marked = |overview: Overview| overview.table.monitor.unwrap().mark(ServerId(2)).is_some();
-        assert!(is_marked(Overview::of_story(&run)));
-        assert!(!is_marked(Contents::of(&run).overview));
+        assert!(is_marked(Overview::for_story(&run)));
+        assert!(!is_marked(Contents::from_run(&run).overview));
     }
 }

@@ -17,7 +17,7 @@ use crate::view::keyboard::{press_next, press_undo};
 const CONTROLS: &str = "button, a, label, summary, .sheet, dialog";
 
 /// Follows the visitor's preferences, and on the front page takes dropped files and keys.
-pub(super) fn of_window(ctx: &Context<PlayerView>, root: NodeRef) -> Vec<EventListener> {
+pub(super) fn window_listeners(ctx: &Context<PlayerView>, root: NodeRef) -> Vec<EventListener> {
     let mut listeners = Vec::new();
     for query in ["(prefers-color-scheme: dark)", REDUCED_MOTION].into_iter().filter_map(media) {
         let link = ctx.link().clone();

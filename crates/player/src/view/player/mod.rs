@@ -124,7 +124,7 @@ impl Component for PlayerView {
             callbacks: Callbacks::new(ctx.link().callback(|input: Input| input)),
             pending: Pending::default(),
             focus: FocusKeeper::default(),
-            listeners: listeners::of_window(ctx, nodes.root.clone()),
+            listeners: listeners::window_listeners(ctx, nodes.root.clone()),
             nodes,
         };
         let record = saved_run.as_ref().map_or_default(|saved| Record::clone(&saved.record()));

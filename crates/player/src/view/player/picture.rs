@@ -37,7 +37,7 @@ fn take(view: &PlayerView, mode: &Mode) -> Option<Drawing> {
     let parts: Vec<_> = PARTS.into_iter().filter_map(|part| root.query_selector(part).ok()?).collect();
     let surroundings = Surroundings { parts: &parts, omitted: Some(STAGE_CONTROLS), margin: MARGIN };
     if mode.table().is_some() {
-        return of_table(&stage, &parts);
+        return table_drawing(&stage, &parts);
     }
     let run = mode.story()?.run();
     view.stage.picture(run.scene(), run.view(), run.traffic(), &surroundings)
@@ -45,6 +45,6 @@ fn take(view: &PlayerView, mode: &Mode) -> Option<Drawing> {
 
 /// A picture of a table with all its rows and its visitors, and of the elements around it.
 #[must_use]
-pub fn of_table(table: &Element, parts: &[Element]) -> Option<Drawing> {
+pub fn table_drawing(table: &Element, parts: &[Element]) -> Option<Drawing> {
     export::drawing(table, "", &Surroundings { parts, omitted: Some(TABLE_CONTROLS), margin: MARGIN })
 }

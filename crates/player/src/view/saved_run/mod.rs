@@ -45,8 +45,8 @@ part!(DATABASE: DatabasePart in storage = DatabasePart {
 pub(crate) struct SavedRun(Rc<Shared>);
 
 impl SavedRun {
-    pub(super) fn of_address() -> Self {
-        let tab = TabStorage::of_address();
+    pub(super) fn for_address() -> Self {
+        let tab = TabStorage::for_address();
         Self(Rc::new(Shared { saver: Saver::new(&tab), tab, story: RefCell::default() }))
     }
 

@@ -16,7 +16,7 @@ pub(super) struct TabStorage {
 }
 
 impl TabStorage {
-    pub(super) fn of_address() -> Self {
+    pub(super) fn for_address() -> Self {
         let fragment = web_sys::window().and_then(|window| window.location().hash().ok());
         Self::at(&fragment.unwrap_or_default())
     }

@@ -64,7 +64,7 @@ impl Lists<'_> {
             <section data-testid="audit-details">
                 <p>{ self.worded(&notes.join(" ")) }</p>
                 { titled("Pairs of failures", audited.with_faults(2)) }
-                { titled("With a client's own link cut", audited.of_clients()) }
+                { titled("With a client's own link cut", audited.client_findings()) }
                 if self.game.work.is_none() && !(audited.has_pairs && report.is_complete) {
                     <p>{ button("audit-pairs", "Try pairs of failures too".to_owned(), false, Input::TryPairs, self.send) }</p>
                 }

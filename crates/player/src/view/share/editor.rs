@@ -66,7 +66,7 @@ impl Component for Editor {
             own,
             others,
             warning,
-            run: Fingerprints::of(&run.session),
+            run: Fingerprints::from_session(&run.session),
             new_text: (*page == Page::Caption).then(|| UNFINISHED.take().unwrap_or_else(|| escaped(&run.narration))),
             status: String::new(),
             before_removal: None,
@@ -128,7 +128,8 @@ impl Component for Editor {
                 self.status = format!("Moved the caption to this moment, as step {number}.");
             }
             Message::Reset => {
-                self.before_removal = Some(std::mem::replace(&mut self.own.draft, Draft::of(session.scenario())));
+                self.before_removal =
+                    Some(std::mem::replace(&mut self.own.draft, Draft::from_scenario(session.scenario())));
                 self.status.push_str("Discarded your captions.");
             }
             Message::Switch(index) => {
@@ -217,7 +218,7 @@ impl Editor {
         if self.own.draft.steps.len() >= STEPS_LIMIT {
             return Some(format!("A demo has at most {STEPS_LIMIT} steps. Remove one first."));
         }
-        StepProblem::of_text(self.new_text.as_ref()?).map(|problem| problem.to_string())
+        StepProblem::from_text(self.new_text.as_ref()?).map(|problem| problem.to_string())
     }
 
     fn form(&self, ctx: &Context<Self>, text: &str) -> Html {

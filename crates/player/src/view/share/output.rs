@@ -61,7 +61,7 @@ impl Component for Output {
     fn create(ctx: &Context<Self>) -> Self {
         let session = &ctx.props().run.session;
         let Loaded { own: Stored { draft, .. }, warning, .. } = storage::load(session);
-        let run = Fingerprints::of(session);
+        let run = Fingerprints::from_session(session);
         let has_room = replicarium_table::has_room(&session.view());
         let is_table = has_room.then_some(draft.is_table.unwrap_or(ctx.props().run.is_table));
         Self {

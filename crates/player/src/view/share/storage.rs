@@ -48,14 +48,14 @@ fn library() -> Library {
 /// undone run.
 #[must_use]
 pub fn edited_steps(session: &Session) -> Option<Vec<StoryStep>> {
-    let (own, _) = library().find(session, &Identity::of(session.scenario()));
-    let run = Fingerprints::of(session);
+    let (own, _) = library().find(session, &Identity::from_scenario(session.scenario()));
+    let run = Fingerprints::from_session(session);
     own.filter(|own| own.draft.shared_steps(&run).is_some())?.draft.story_steps(&run)
 }
 
 /// Keeps the captions of what an undo has just taken back, so that the demo shows that undo.
 pub fn keep_undone(before: &Session, after: &Session) {
-    let (own, _) = library().find(before, &Identity::of(before.scenario()));
+    let (own, _) = library().find(before, &Identity::from_scenario(before.scenario()));
     if let Some(mut own) = own
         && own.draft.keep_undone(before, after)
     {
@@ -66,7 +66,7 @@ pub fn keep_undone(before: &Session, after: &Session) {
 
 /// Keeps a run's captions in the list of its rerun, such as the run with a fix.
 pub fn carry_captions(original: &Session, rerun: &Session) {
-    let (own, _) = library().find(original, &Identity::of(original.scenario()));
+    let (own, _) = library().find(original, &Identity::from_scenario(original.scenario()));
     if let Some(mut own) = own
         && own.draft.carry(original, rerun)
     {
@@ -76,7 +76,7 @@ pub fn carry_captions(original: &Session, rerun: &Session) {
 }
 
 pub(super) fn load(session: &Session) -> Loaded {
-    let identity = Identity::of(session.scenario());
+    let identity = Identity::from_scenario(session.scenario());
     let (own, others) = library().open(session, &identity);
     let is_unsaved = UNSAVED.with_borrow(|unsaved| unsaved.contains_key(&own.key));
     let is_unreadable =
@@ -98,7 +98,7 @@ pub(super) fn listen(changed: Callback<()>) -> Option<EventListener> {
 
 /// Returns a warning if the draft will not survive a reload.
 pub(super) fn save(scenario: &Scenario, stored: &mut Stored) -> Option<&'static str> {
-    let text = library().prepare_save(stored, &Identity::of(scenario));
+    let text = library().prepare_save(stored, &Identity::from_scenario(scenario));
     if storage().is_some_and(|storage| storage.set_item(&stored.key, &text).is_ok()) {
         UNSAVED.with_borrow_mut(|unsaved| unsaved.remove(&stored.key));
         crate::view::run_store::request_persistence();

@@ -42,7 +42,7 @@ struct Layout<'a> {
 }
 
 pub(super) fn draw(picture: &Picture) -> Html {
-    let layout = Layout::of(picture);
+    let layout = Layout::from_picture(picture);
     let columns = picture.columns.iter().zip(&layout.lefts).map(|(column, left)| layout.column(column, *left));
     html! {
         <>
@@ -86,7 +86,7 @@ fn coordinators(picture: &Picture) -> Html {
 }
 
 impl<'a> Layout<'a> {
-    fn of(picture: &'a Picture) -> Self {
+    fn from_picture(picture: &'a Picture) -> Self {
         let count = length(picture.columns.len());
         let borders = length(picture.columns.iter().filter(|column| column.border != Border::None).count());
         let gaps = GAP * (count - 1.0) + BORDER * borders;

@@ -28,7 +28,7 @@ pub fn Thumbnail(Props { scenario, moment }: &Props) -> Html {
     use_effect_with((Arc::clone(scenario), *moment), |(scenario, moment)| {
         let scenario = Arc::clone(scenario);
         let moment = *moment;
-        let task = Timeout::new(0, move || set.set(Picture::of(&scenario, moment)));
+        let task = Timeout::new(0, move || set.set(Picture::new(&scenario, moment)));
         move || drop(task)
     });
     html! { <span class="miniature" aria-hidden="true">{ for picture.as_ref().map(drawing::draw) }</span> }

@@ -121,7 +121,7 @@ pub(super) enum Cargo {
 impl Picture {
     /// Runs a scenario to a moment. There is no picture of a step that its story doesn't have or reach.
     #[must_use]
-    pub fn of(scenario: &Arc<Scenario>, moment: ShownMoment) -> Option<Self> {
+    pub fn new(scenario: &Arc<Scenario>, moment: ShownMoment) -> Option<Self> {
         let original = Session::new(scenario, scenario.seed);
         let (session, at) = match moment {
             ShownMoment::At(at) => (original, at),
@@ -134,10 +134,10 @@ impl Picture {
         let at = session.start() + at;
         let mut run = Run::new(session);
         run.show_step(at, &[]);
-        Some(Self::of_run(&run))
+        Some(Self::from_run(&run))
     }
 
-    fn of_run(run: &Run) -> Self {
+    fn from_run(run: &Run) -> Self {
         let scene = run.scene();
         let mut columns = servers(run);
         columns.extend(backup(run));

@@ -184,7 +184,7 @@ impl WriteForm {
         // Use different salts than the initial files, so that a write changes the content.
         let content = content(&field, None, self.text.as_deref(), self.size, 1_000_000 + number)?;
         let placement = placement(self.copies, self.adjustable);
-        let options = ack_levels::of_write(self.acks, self.ack_when, self.write_quorum);
+        let options = ack_levels::write_options(self.acks, self.ack_when, self.write_quorum);
         command(
             &field,
             self.client,
@@ -202,14 +202,14 @@ impl ReadForm {
             return Err(Problem::new(field, "expected either from or via, but not both"));
         }
         let from = self.from.map_or(ReadFrom::Primary, |from| from.0);
-        let options = ack_levels::of_read(self.read_quorum);
+        let options = ack_levels::read_options(self.read_quorum);
         command(&field, self.client, self.via, options, FileRequest::Read { file: self.file.clone(), from })
     }
 }
 
 impl DeleteForm {
     pub fn command(&self, field: &str) -> Result<Command, Problem> {
-        let options = ack_levels::of_write(self.acks, self.ack_when, self.write_quorum);
+        let options = ack_levels::write_options(self.acks, self.ack_when, self.write_quorum);
         command(
             &format!("{field}.delete"),
             self.client,
@@ -223,7 +223,7 @@ impl DeleteForm {
 impl MergeForm {
     pub fn command(&self, field: &str) -> Result<Command, Problem> {
         let request = FileRequest::Merge { file: self.file.clone(), add: self.add.clone() };
-        let options = ack_levels::of_write(self.acks, self.ack_when, self.write_quorum);
+        let options = ack_levels::write_options(self.acks, self.ack_when, self.write_quorum);
         command(&format!("{field}.merge"), self.client, self.via, options, request)
     }
 }

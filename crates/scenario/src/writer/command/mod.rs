@@ -21,7 +21,6 @@ pub fn command_text(command: &Command) -> Option<String> {
 }
 
 /// Like [`command_text`], but gives only the size of contents that are binary or longer than the limit.
-#[doc(hidden)]
 #[must_use]
 pub fn abridged_command_text(command: &Command, text_limit_bytes: u64) -> Option<String> {
     format_command(command, Some(text_limit_bytes))

@@ -155,7 +155,7 @@ impl Examination {
             NextRequests::Read(_) => {
                 for (name, reason) in failed {
                     let file = self.readable.iter().find(|subject| subject.name == name);
-                    let offline = file.and_then(|subject| reason::of_offline_file(world, subject.file));
+                    let offline = file.and_then(|subject| reason::offline_reason(world, subject.file));
                     self.outcome.unreadable.insert(name, offline.map_or(reason, Reason::by_faults));
                 }
             }
@@ -166,8 +166,8 @@ impl Examination {
                     for subject in files {
                         // A server that answers by itself takes a write whatever it lacks.
                         let is_local = world.description(subject.write_path(world).0).has(Property::AnswersLocally);
-                        let offline = if is_local { None } else { reason::of_offline_file(world, subject.file) };
-                        let offline = offline.or_else(|| reason::of_missing_quorum(world, subject.file));
+                        let offline = if is_local { None } else { reason::offline_reason(world, subject.file) };
+                        let offline = offline.or_else(|| reason::missing_quorum_reason(world, subject.file));
                         self.outcome
                             .unwritable
                             .insert(subject.name.clone(), offline.map_or_else(|| reason.clone(), Reason::by_faults));
@@ -255,7 +255,7 @@ impl Round {
             }
             world.step();
             for event in world.take_events() {
-                let Some((operation, failure)) = reason::of_ending(world, &event.kind) else { continue };
+                let Some((operation, failure)) = reason::ended_operation(world, &event.kind) else { continue };
                 if let (Some(name), Some(failure)) = (self.open.remove(&operation), failure) {
                     self.failed.push((name, failure));
                 }

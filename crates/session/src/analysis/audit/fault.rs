@@ -82,7 +82,7 @@ pub(super) struct Topology {
 }
 
 impl Topology {
-    pub(super) fn of(view: &View, world: &World) -> Self {
+    pub(super) fn new(view: &View, world: &World) -> Self {
         Self {
             servers: view.servers.iter().map(|server| (server.id, server.zone)).collect(),
             coordinators: (1..=world.settings().coordinators).map(CoordinatorId).collect(),
@@ -119,7 +119,7 @@ impl Fault {
     /// The commands that inject the fault into this session now.
     #[must_use]
     pub fn commands_in(self, session: &Session) -> Vec<Command> {
-        self.commands(&Topology::of(&session.world.view(), &session.world))
+        self.commands(&Topology::new(&session.world.view(), &session.world))
     }
 
     pub(super) fn commands(self, topology: &Topology) -> Vec<Command> {

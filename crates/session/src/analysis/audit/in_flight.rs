@@ -81,7 +81,7 @@ impl WritesInFlight {
 /// Two writes to each of the [`files`].
 pub(super) fn load(world: &World, subjects: &Subjects) -> Load {
     let client = probe_clients(world, &[]).first().map_or(ClientId(1), |prober| prober.client);
-    Load::of_files(world, &files(world, subjects), client)
+    Load::from_files(world, &files(world, subjects), client)
 }
 
 /// One file of each [path](super::probe::ProbedFile::write_path), or a new file if there is neither file nor service.
@@ -172,7 +172,7 @@ impl InFlightCase {
 
 /// Whether the contract promises that a client's write survives faults that destroy no disk.
 fn survives_crashes(world: &World, file: &str, client: ClientId) -> bool {
-    let has_own_level = !world.settings().policy.clients.of(client).of_write().is_empty();
+    let has_own_level = !world.settings().policy.clients.options(client).write_options().is_empty();
     !has_own_level && world.group_named(file).is_some_and(|group| world.promises(group).keeps != Keeps::Nothing)
 }
 

@@ -145,7 +145,7 @@ impl Audit {
         world.silence_clients();
         world.stop_replacing_instances();
         let mut notes = Vec::new();
-        let mut topology = Topology::of(&session.view(), &world);
+        let mut topology = Topology::new(&session.view(), &world);
         if session.names().stand_in().is_some() {
             topology.coordinators.clear();
             notes.push("This system has no separate coordinator, so no fault was aimed at one.".to_owned());
@@ -161,7 +161,7 @@ impl Audit {
         }
         let mut waiting: Vec<Case> = (0..faults.len()).map(|index| (index, None)).chain(pairs).collect();
         waiting.reverse();
-        let subjects = Subjects::of(&world, settings.files_limit);
+        let subjects = Subjects::new(&world, settings.files_limit);
         if subjects.left_out > 0 {
             let limit = settings.files_limit;
             let left_out = subjects.left_out;

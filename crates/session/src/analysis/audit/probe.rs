@@ -49,7 +49,7 @@ pub(crate) struct Aftermath {
 
 impl Subjects {
     /// Up to `limit` acknowledged files of a world, and its services.
-    pub(crate) fn of(world: &World, limit: usize) -> Self {
+    pub(crate) fn new(world: &World, limit: usize) -> Self {
         let mut rows = world.ledger().rows;
         rows.retain(|row| row.acknowledged.is_some() && !(row.verdict == Verdict::Deleted && row.is_deletion));
         let left_out = rows.len().saturating_sub(limit);

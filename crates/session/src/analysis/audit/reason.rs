@@ -24,7 +24,7 @@ impl Reason {
 }
 
 /// The operation that an event ends, and why it failed, if it did.
-pub(super) fn of_ending(world: &World, kind: &EventKind) -> Option<(OperationId, Option<Reason>)> {
+pub(super) fn ended_operation(world: &World, kind: &EventKind) -> Option<(OperationId, Option<Reason>)> {
     let (operation, reason) = match kind {
         EventKind::OperationFound { operation, corrupt: true, .. } => {
             (operation, Reason { mechanism: Mechanism::CorruptRead, clause: CORRUPT.to_owned() })
@@ -45,7 +45,7 @@ pub(super) fn of_ending(world: &World, kind: &EventKind) -> Option<(OperationId,
 }
 
 /// The ledger's reason, if no running server has the file. The request's own error is then irrelevant.
-pub(super) fn of_offline_file(world: &World, file: FileId) -> Option<String> {
+pub(super) fn offline_reason(world: &World, file: FileId) -> Option<String> {
     let (verdict, reason) = world.ledger_reason(file);
     let is_offline =
         verdict == Verdict::Unavailable && reason.claims().any(|claim| matches!(claim, Claim::StoppedHolders { .. }));
@@ -54,7 +54,7 @@ pub(super) fn of_offline_file(world: &World, file: FileId) -> Option<String> {
 
 /// Why no write can succeed, if fewer servers are running than its quorum needs. Which of them the client asked first
 /// is then irrelevant.
-pub(super) fn of_missing_quorum(world: &World, file: FileId) -> Option<String> {
+pub(super) fn missing_quorum_reason(world: &World, file: FileId) -> Option<String> {
     let needed = world.description(world.group_of(file)?).quorums()?.write;
     let running = world.servers().filter(|server| world.is_up(*server)).count();
     let are = if running == 1 { "is" } else { "are" };

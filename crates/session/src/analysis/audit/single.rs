@@ -30,8 +30,8 @@ impl AuditCase {
         world.drop_events();
         world.silence_clients();
         world.stop_replacing_instances();
-        let topology = Topology::of(&session.view(), &world);
-        let subjects = Arc::new(Subjects::of(&world, AuditSettings::default().files_limit));
+        let topology = Topology::new(&session.view(), &world);
+        let subjects = Arc::new(Subjects::new(&world, AuditSettings::default().files_limit));
         let initial = InitialState { topology, subjects, rows: world.ledger().rows };
         let case = IdleCase::new(&world, &initial, faults.to_vec(), Span::ZERO);
         Self { initial, case, names: session.names() }

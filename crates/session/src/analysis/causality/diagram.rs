@@ -150,7 +150,7 @@ impl Diagram {
         epochs
     }
 
-    pub(super) fn of(
+    pub(super) fn new(
         causality: &Causality,
         session: &Session,
         from: Time,
@@ -324,7 +324,7 @@ impl Builder<'_> {
             at: event.at,
             place,
             cause: event.cause,
-            sort: Traits::of(&event.kind).sort,
+            sort: Traits::from_kind(&event.kind).sort,
             importance: event.importance(),
             is_heartbeat: is_heartbeat(&event.kind),
             label: if is_idle || is_shown_by_arrows(&event.kind) {
@@ -395,7 +395,7 @@ fn is_shown_by_arrows(kind: &EventKind) -> bool {
         | EventKind::UpdateApplied { .. }
         | EventKind::AckCounted { .. }
         | EventKind::UpdateAnswered { .. } => true,
-        other => Traits::of(other).sort == Sort::Message,
+        other => Traits::from_kind(other).sort == Sort::Message,
     }
 }
 

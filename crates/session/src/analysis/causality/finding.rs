@@ -73,7 +73,7 @@ impl FindingSearch<'_> {
                 | EventKind::OperationRetried { .. }
                 | EventKind::OperationUnknown { .. }
                 | EventKind::OperationRefused { .. } => "A timer triggered this event, not a message.",
-                kind if Traits::of(kind).sort == Sort::Fault => {
+                kind if Traits::from_kind(kind).sort == Sort::Fault => {
                     "This fault was injected, so no earlier event caused it."
                 }
                 _ => "No earlier event caused this one directly.",

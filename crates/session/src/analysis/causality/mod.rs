@@ -124,7 +124,7 @@ impl Causality {
     /// The diagram of a time window. If the window has more than `most` events, it is shortened around the anchor.
     #[must_use]
     pub fn diagram(&self, session: &Session, from: Time, to: Time, anchor: Time, most: usize) -> Diagram {
-        Diagram::of(self, session, from, to, anchor, most)
+        Diagram::new(self, session, from, to, anchor, most)
     }
 
     /// The events that happened before this one, back to `down_to`.

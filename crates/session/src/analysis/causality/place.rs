@@ -11,7 +11,7 @@ pub(super) type Leaders = [(EventId, CoordinatorId)];
 
 /// The lane of an event; none if it affects the network, a message or a whole zone instead of a process.
 pub(super) fn place(known: Known<'_>, leaders: &Leaders, event: &Event) -> Option<NodeId> {
-    match Traits::of(&event.kind).place {
+    match Traits::from_kind(&event.kind).place {
         Place::At(node) => Some(node),
         Place::Coordinator => Some(deciding_node(known, leaders, event)),
         Place::Nowhere => None,

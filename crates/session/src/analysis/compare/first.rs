@@ -40,7 +40,7 @@ pub struct FirstDifference {
 impl FirstDifference {
     /// The event of one side.
     #[must_use]
-    pub fn of(&self, side: Side) -> Option<&Parting> {
+    pub fn event(&self, side: Side) -> Option<&Parting> {
         match side {
             Side::A => self.a.as_ref(),
             Side::B => self.b.as_ref(),

@@ -25,7 +25,7 @@ impl Names {
     /// The event's content without the IDs that are specific to its run.
     pub fn signature(&mut self, session: &Session, event: &Event) -> EventKind {
         let mut kind = event.kind.clone();
-        let Numbers { operation, message, file } = Numbers::of(&mut kind);
+        let Numbers { operation, message, file } = Numbers::from_kind(&mut kind);
         if let Some(operation) = operation {
             *operation = OperationId(0);
         }

@@ -63,7 +63,7 @@ impl Comparison {
     pub fn new(a: Contender, b: Contender, length: Span) -> Self {
         let worlds = [a, b];
         let mut comparison = Self {
-            setup: Setup::of(&worlds),
+            setup: Setup::from_worlds(&worlds),
             first: FirstSearch::new(&worlds),
             timelines: Timelines { of: [Timeline::new(worlds[0].session()), Timeline::new(worlds[1].session())] },
             worlds,
@@ -294,7 +294,7 @@ impl Comparison {
     }
 
     fn outcomes(&self) -> [RunOutcome; 2] {
-        Side::BOTH.map(|side| RunOutcome::of(self.world(side), self.timelines.side(side)))
+        Side::BOTH.map(|side| RunOutcome::new(self.world(side), self.timelines.side(side)))
     }
 
     fn situations(&self) -> [Situation; 2] {

@@ -55,7 +55,7 @@ pub(super) struct RunOutcome {
 }
 
 impl RunOutcome {
-    pub fn of(world: &Contender, timeline: &Timeline) -> Self {
+    pub fn new(world: &Contender, timeline: &Timeline) -> Self {
         let session: &Session = world.session();
         let Ledger { rows } = session.ledger();
         let clock = world.clock();

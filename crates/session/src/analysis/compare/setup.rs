@@ -40,7 +40,7 @@ pub struct Setup {
 }
 
 impl Setup {
-    pub(super) fn of(worlds: &[Contender; 2]) -> Self {
+    pub(super) fn from_worlds(worlds: &[Contender; 2]) -> Self {
         let [a, b] = [worlds[0].session(), worlds[1].session()];
         let mut setup = Self::default();
         if a.seed() == b.seed() {

@@ -38,7 +38,7 @@ impl Failure {
     }
 
     /// Lasting faults that are given as commands, each after a wait.
-    pub(crate) fn of_commands(world: &World, commands: Vec<(Span, Command)>, onsets: Onsets) -> Self {
+    pub(crate) fn from_commands(world: &World, commands: Vec<(Span, Command)>, onsets: Onsets) -> Self {
         let mut after = world.clone();
         let mut hit = Vec::new();
         for (_, command) in &commands {

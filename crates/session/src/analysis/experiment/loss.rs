@@ -20,7 +20,7 @@ pub(crate) struct LossSearch {
 impl LossSearch {
     pub(crate) fn new(world: &World, file: &str, failures: Vec<Failure>) -> Self {
         let file = file.to_owned();
-        let rehearsal = Rehearsal::new(world, Load::of_files(world, std::slice::from_ref(&file), ClientId(1)));
+        let rehearsal = Rehearsal::new(world, Load::from_files(world, std::slice::from_ref(&file), ClientId(1)));
         let failures = failures.into_iter().rev().map(|failure| failure.with_recovery(world)).collect();
         Self { file, rehearsal, failures, experiment: None }
     }

@@ -23,7 +23,7 @@ pub(crate) enum WritePhase {
 
 impl WritePhase {
     /// The moment that an event marks for a group, and the server at which it happens.
-    pub(crate) fn of(kind: &EventKind, group: GroupId) -> Option<(Self, Option<ServerId>)> {
+    pub(crate) fn new(kind: &EventKind, group: GroupId) -> Option<(Self, Option<ServerId>)> {
         use EventKind as E;
         let server_of = |node| if let NodeId::Server(server) = node { Some(server) } else { None };
         let (moment, server, of) = match *kind {

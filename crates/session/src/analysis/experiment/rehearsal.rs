@@ -41,7 +41,7 @@ pub(crate) struct Load {
 
 impl Load {
     /// Two writes to each of these files.
-    pub(crate) fn of_files(world: &World, files: &[String], client: ClientId) -> Self {
+    pub(crate) fn from_files(world: &World, files: &[String], client: ClientId) -> Self {
         let placement = Placement::EveryServer;
         let of_file = |file: &String| {
             CONTENTS.map(|content| Request { file: Some(file.clone()), placement, content, client, via: None })

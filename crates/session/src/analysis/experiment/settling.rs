@@ -40,7 +40,6 @@ pub(crate) fn settling_limit(world: &World) -> Span {
 }
 
 /// How long to let a world run so that it has reacted to a fault.
-#[doc(hidden)]
 #[must_use]
 pub fn time_to_settle(world: &World) -> Span {
     settling_time(world).min(settling_limit(world))

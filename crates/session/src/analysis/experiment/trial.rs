@@ -290,7 +290,7 @@ impl Trial {
         let mut is_failover = false;
         for event in self.world.fresh_events() {
             record(&mut self.writes, event);
-            let moment = group.and_then(|group| WritePhase::of(&event.kind, group));
+            let moment = group.and_then(|group| WritePhase::new(&event.kind, group));
             is_moment |= moment.is_some();
             is_failover |= matches!(moment, Some((WritePhase::Election | WritePhase::NewLeader, _)));
         }

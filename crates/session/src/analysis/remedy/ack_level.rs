@@ -3,7 +3,7 @@
 use replicarium_engine::replication::{Acks, OperationOptions, Policy, QuorumSize};
 
 /// The protocol's default ack level. If that is no acks, this returns one ack, which can help together with a changed rule.
-pub(super) fn of_protocol(policy: &Policy) -> OperationOptions {
+pub(super) fn default_ack_level(policy: &Policy) -> OperationOptions {
     let terms = policy.promises().acks;
     let quorums = policy.description().quorums();
     let mut options = OperationOptions::default();

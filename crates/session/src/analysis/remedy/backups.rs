@@ -45,8 +45,8 @@ pub(super) fn log_archives(scenario: &Scenario) -> Vec<BackupChange> {
 /// For the backups that share a zone or a disk with the servers. An override can't remove a key, so it has the whole table.
 pub(super) fn off_site(scenario: &Scenario) -> Vec<BackupChange> {
     let table = |backup: &BackupSettings| {
-        let usual = values::of_backup(&BackupSettings::new(&backup.name));
-        let mut fields = values::of_backup(backup);
+        let usual = values::backup_values(&BackupSettings::new(&backup.name));
+        let mut fields = values::backup_values(backup);
         fields.retain(|field| !usual.contains(field) && !["zone", "server"].contains(&field.0));
         let fields: Vec<String> = fields.iter().map(|(key, value)| format!(", {key} = {value}")).collect();
         format!("{{ name = {}{} }}", toml_string(&backup.name), fields.concat())

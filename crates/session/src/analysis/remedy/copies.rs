@@ -17,7 +17,7 @@ pub(crate) struct FileCopies {
 
 impl FileCopies {
     /// By the file's first placement.
-    pub(crate) fn of<'a>(
+    pub(crate) fn new<'a>(
         scenario: &Scenario,
         mut commands: impl Iterator<Item = &'a Command> + Clone,
         file: &str,

@@ -40,7 +40,7 @@ fn without_named_server(before: &Scenario, tried: &Scenario) -> Vec<Override> {
         {
             let copies = match copies {
                 CopyCount::Exactly(count) => count.to_string(),
-                CopyCount::EveryServer => values::of_placement(Placement::EveryServer).setting(),
+                CopyCount::EveryServer => values::copies_value(Placement::EveryServer).setting(),
             };
             let value = format!("{{ file = {}, copies = {copies} }}", toml_string(file));
             replaced.push(Override { key: format!("at[{number}].set_copies"), value });
@@ -60,16 +60,16 @@ fn is_tried(before: &Scenario, settings: &[Override], tried: &Scenario) -> bool 
 
 /// Everything that a remedy can change, apart from the backups and the settings of a real database.
 fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
-    let mut all = values::of_cluster(&scenario.settings);
+    let mut all = values::cluster_values(&scenario.settings);
     let mut add = |table: String, fields: Vec<(&str, Value)>| {
         all.extend(fields.into_iter().map(|(name, value)| (format!("{table}.{name}"), value)));
     };
     for (number, client) in (1..).zip(&scenario.settings.clients) {
-        let levels = scenario.settings.policy.clients.of(ClientId(number)).values();
-        add(format!("clients[{number}]"), [values::of_client(client), levels].concat());
+        let levels = scenario.settings.policy.clients.options(ClientId(number)).values();
+        add(format!("clients[{number}]"), [values::client_values(client), levels].concat());
     }
     for (number, (.., placement)) in (1_usize..).zip(&scenario.files) {
-        add(format!("files[{number}]"), vec![("copies", values::of_placement(*placement))]);
+        add(format!("files[{number}]"), vec![("copies", values::copies_value(*placement))]);
     }
     for (number, timed) in (1_usize..).zip(&scenario.plan) {
         let (name, mut fields) = match *timed.command.plain() {
@@ -77,11 +77,11 @@ fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
                 ("merge", vec![])
             }
             _ if matches!(timed.command, Command::ByClient { request: FileRequest::Edit { .. }, .. }) => continue,
-            Command::Write { placement, .. } => ("write", vec![("copies", values::of_placement(placement))]),
+            Command::Write { placement, .. } => ("write", vec![("copies", values::copies_value(placement))]),
             Command::SetCopies { copies: CopyCount::Exactly(count), .. } => {
                 ("set_copies", vec![("copies", usize::from(count).into())])
             }
-            Command::SetCopies { .. } => ("set_copies", vec![("copies", values::of_placement(Placement::EveryServer))]),
+            Command::SetCopies { .. } => ("set_copies", vec![("copies", values::copies_value(Placement::EveryServer))]),
             Command::Read { from: ReadFrom::Primary, .. } => ("read", vec![("from", Value::Word("primary"))]),
             Command::Read { .. } => ("read", vec![]),
             Command::AddService { instances, .. } => {

@@ -25,7 +25,7 @@ pub(super) struct DiskBound {
 
 impl DiskBound {
     /// None for the user's own code, which has no contract.
-    pub(super) fn of(world: &World, file: &str, group: GroupId, members: usize) -> Option<Self> {
+    pub(super) fn new(world: &World, file: &str, group: GroupId, members: usize) -> Option<Self> {
         let protocol = world.description(group);
         if protocol.has(Property::Opaque) {
             return None;
@@ -36,7 +36,7 @@ impl DiskBound {
         // It also counts the voters that have lost their disks.
         let majority = world.group_status(group).and_then(|status| status.quorum);
         let bounds = world.clients().enumerate().map(|(client, id)| {
-            let options = if is_replicated { policy.clients.of(id) } else { OperationOptions::default() };
+            let options = if is_replicated { policy.clients.options(id) } else { OperationOptions::default() };
             let holders = majority.unwrap_or_else(|| contract.fewest_holders(options, members));
             let terms = options.ack_terms(contract.promises.acks);
             Self {

@@ -47,7 +47,7 @@ pub struct Coverage {
 
 impl Coverage {
     /// The first `schedules` schedules of a search.
-    pub(super) fn of(explorer: &Explorer, schedules: u64) -> Self {
+    pub(super) fn new(explorer: &Explorer, schedules: u64) -> Self {
         let Explorer { origin, space, .. } = explorer;
         let tried = space.before(schedules);
         let lag = if origin.may_lag() { " Each link that lags counts as a fault." } else { " No replica lagged." };

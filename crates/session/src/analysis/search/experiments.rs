@@ -74,7 +74,7 @@ fn begin(origin: &Origin, index: usize) -> LossSearch {
     let cluster = Cluster { world, roles: &target.roles, zones: &origin.zones, file: &target.name };
     let failure = |fault: InjectedFault| {
         let commands = fault.commands(&cluster)?.into_iter().map(|command| (Span::ZERO, command)).collect();
-        Some(Failure::of_commands(world, commands, if origin.may_lag() { Onsets::Lagging } else { Onsets::Ack }))
+        Some(Failure::from_commands(world, commands, if origin.may_lag() { Onsets::Lagging } else { Onsets::Ack }))
     };
     let faults = single_faults(origin, target).into_iter().chain([InjectedFault::PowerCutEverywhere]);
     let faults = faults.filter(|fault| KINDS.contains(&fault.kind()) && origin.kinds.contains(&fault.kind()));

@@ -97,7 +97,7 @@ impl Search {
     /// If the settings are out of range, or the run can't be written as a scenario.
     pub fn new(session: &Session, settings: SearchSettings) -> Result<Self, SearchError> {
         settings.validate()?;
-        let past = script::of_past(session)?;
+        let past = script::past_scenario(session)?;
         let opening = Opening::like_until(&past, session.seed(), Vec::new(), session.now().since(session.start()));
         let stage = SearchStage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
         Ok(Self { settings, shard: Shard::WHOLE, stage, is_stopped: false })
@@ -109,7 +109,7 @@ impl Search {
     /// As [`Self::new`].
     pub fn from_start(session: &Session, settings: SearchSettings) -> Result<Self, SearchError> {
         settings.validate()?;
-        let opening = Opening::new(&script::of_design(session)?, session.seed());
+        let opening = Opening::new(&script::design_scenario(session)?, session.seed());
         let stage = SearchStage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
         Ok(Self { settings, shard: Shard::WHOLE, stage, is_stopped: false })
     }
@@ -167,7 +167,7 @@ impl Search {
         let has_ended = matches!(self.stage, SearchStage::Ended(..));
         let is_early = shrinker.is_some_and(|shrinker| !shrinker.is_fallback);
         let tried = explorer.number + u64::from(is_early && !explorer.is_opening);
-        let mut coverage = Coverage::of(explorer, explorer.schedules.min(tried));
+        let mut coverage = Coverage::new(explorer, explorer.schedules.min(tried));
         if is_early && explorer.is_opening {
             coverage.note_opening_find();
         }
@@ -208,7 +208,7 @@ impl Search {
     pub fn remedies(&self) -> Option<RemedySearch> {
         let (explorer, shrinker) = self.parts()?;
         let session = &explorer.origin.session;
-        let past = script::of_run(session, session.now().since(session.start()), "", "").ok()?;
+        let past = script::run_scenario(session, session.now().since(session.start()), "", "").ok()?;
         RemedySearch::new(explorer, shrinker?, &self.settings, past)
     }
 

@@ -194,7 +194,7 @@ impl Origin {
 impl Target {
     /// A service has none.
     pub(super) fn bound(&self, world: &World) -> Option<DiskBound> {
-        self.file.and_then(|_| DiskBound::of(world, &self.name, self.group, self.roles.members.len()))
+        self.file.and_then(|_| DiskBound::new(world, &self.name, self.group, self.roles.members.len()))
     }
 
     /// The target for its other file, once that exists.

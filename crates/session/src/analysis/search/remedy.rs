@@ -160,7 +160,7 @@ impl RemedySearch {
         settings.file = Some(file.clone());
         settings.schedules =
             settings.schedules.min(shrinker.number.saturating_mul(MARGIN).clamp(SCHEDULES_MINIMUM, SCHEDULES_LIMIT));
-        let mut copies = FileCopies::of(&past, past.plan.iter().map(|timed| &timed.command), file);
+        let mut copies = FileCopies::new(&past, past.plan.iter().map(|timed| &timed.command), file);
         if let Some(wanted) = target.file.and_then(|file| wanted_copies(&origin.session.world, file)) {
             copies.set(wanted);
         }
@@ -194,7 +194,6 @@ impl RemedySearch {
 
     /// Looks for commands after which this cluster survives an attack that loses writes of these files, and a search
     /// with these settings too. The files must still take writes while a server is down. None without a file.
-    #[doc(hidden)]
     #[must_use]
     pub fn in_running_cluster(
         session: &Session,
@@ -210,7 +209,6 @@ impl RemedySearch {
 
     /// Looks for commands after which every visitor of a service gets a page, both after an attack and after any one
     /// kill. The attack's times are counted from its start.
-    #[doc(hidden)]
     #[must_use]
     pub fn for_running_service(
         session: &Session,
@@ -242,7 +240,6 @@ impl RemedySearch {
 
     /// Where other files are on every server, a file that needs more copies joins them. Fewer copies would be
     /// cheaper, but could move it off the server that it was on.
-    #[doc(hidden)]
     #[must_use]
     pub fn keeping_one_group(mut self) -> Self {
         let Scenario { files, settings, .. } = &*self.design.scenario;
@@ -254,7 +251,6 @@ impl RemedySearch {
 
     /// For a caller that searches the changed design anyway. A loss of the fewest disks doesn't depend on luck, so few
     /// schedules show whether a change prevents it.
-    #[doc(hidden)]
     #[must_use]
     pub fn confirming_briefly(mut self) -> Self {
         if self.is_at_bound {
@@ -264,7 +260,6 @@ impl RemedySearch {
     }
 
     /// The number of the schedule that the current candidate is being tested with.
-    #[doc(hidden)]
     #[must_use]
     pub fn schedule(&self) -> u64 {
         if let RemedyStage::Exploring(explorer) = &self.stage { explorer.number } else { 0 }
@@ -397,7 +392,7 @@ impl RemedySearch {
             })));
         }
         let until = survivor.now().since(survivor.start());
-        let opening = Opening::like_until(&script::of_past(&survivor).ok()?, survivor.seed(), Vec::new(), until);
+        let opening = Opening::like_until(&script::past_scenario(&survivor).ok()?, survivor.seed(), Vec::new(), until);
         Some(ControlFlow::Continue(RemedyStage::Opening(Box::new(opening))))
     }
 
@@ -411,7 +406,7 @@ impl RemedySearch {
             advice: session.named(self.design.advice(changes, session)) + limit,
             instruction: session.named(self.design.instruction(changes, session)),
             commands: Vec::new(),
-            coverage: Coverage { faults: explorer.most_faults, ..Coverage::of(explorer, explorer.schedules) },
+            coverage: Coverage { faults: explorer.most_faults, ..Coverage::new(explorer, explorer.schedules) },
         };
         if let Cause::Attack(cluster) = &self.cause {
             let reconfiguration = cluster.reconfiguration(changes)?;

@@ -17,7 +17,7 @@ impl Session {
         let steps = story::steps(&past, past.events().before_time(from.max(past.start())).len(), &target, &[]);
         let until = past.now().since(past.start()).max(Span::from_millis(1));
         let tail = story::tables(&past, &steps, past.now(), conclusion);
-        let scenario = script::of_run(&past, until, "title = \"A failed check\"\n", &tail).ok()?;
+        let scenario = script::run_scenario(&past, until, "title = \"A failed check\"\n", &tail).ok()?;
         let mut story = Self::new(&scenario, scenario.seed);
         story.advance(story.start() + until);
         Some(story)

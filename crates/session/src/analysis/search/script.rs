@@ -16,23 +16,28 @@ const TEXT_LIMIT_BYTES: u64 = 200;
 const SEARCH_COMMANDS: usize = 300;
 
 /// The scenario from which a search starts: the run up to now, and nothing after that.
-pub(super) fn of_past(session: &Session) -> Result<Arc<Scenario>, SearchError> {
+pub(super) fn past_scenario(session: &Session) -> Result<Arc<Scenario>, SearchError> {
     let count = session.command_history().len();
     let limit = PLAN_LIMIT - SEARCH_COMMANDS;
     if count > limit {
         let reason = format!("it has {count} commands, and at most {limit} fit; search from an earlier moment");
         return Err(SearchError::NotAScenario(reason));
     }
-    of_run(session, session.now().since(session.start()), "", "")
+    run_scenario(session, session.now().since(session.start()), "", "")
 }
 
 /// The run's scenario without any command.
-pub(super) fn of_design(session: &Session) -> Result<Arc<Scenario>, SearchError> {
+pub(super) fn design_scenario(session: &Session) -> Result<Arc<Scenario>, SearchError> {
     write(session, Vec::new(), Span::ZERO, "", "")
 }
 
 /// `head` has further top-level keys, and `tail` further tables.
-pub(super) fn of_run(session: &Session, until: Span, head: &str, tail: &str) -> Result<Arc<Scenario>, SearchError> {
+pub(super) fn run_scenario(
+    session: &Session,
+    until: Span,
+    head: &str,
+    tail: &str,
+) -> Result<Arc<Scenario>, SearchError> {
     write(session, session.command_history(), until, head, tail)
 }
 

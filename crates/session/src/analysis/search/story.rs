@@ -53,7 +53,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
     let mut untold_retries = count_retries(session, known);
     let events = session.events().skip(session.events().before_time(session.start()).len());
     for event in events.iter().skip_while(|event| event.id < first.map_or(own, |first| first.min(own))) {
-        if let Some((WritePhase::NewLeader, server)) = WritePhase::of(&event.kind, target.group) {
+        if let Some((WritePhase::NewLeader, server)) = WritePhase::new(&event.kind, target.group) {
             leader = server;
         }
         // A violation has no explanation that would pick the entries.
@@ -80,7 +80,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
             }
             None => continue,
         };
-        let traits = Traits::of(&event.kind);
+        let traits = Traits::from_kind(&event.kind);
         let node = if let Place::At(node @ NodeId::Server(_)) = traits.place { Some(node) } else { None };
         add(&mut steps, event.at.since(session.start()), &sentence, node);
         if let Some(step) = steps.last_mut() {
@@ -117,7 +117,7 @@ fn call_of(kind: &EventKind) -> Option<OperationId> {
 }
 
 fn is_narrated(event: &Event, target: &Target) -> bool {
-    match (&event.kind, WritePhase::of(&event.kind, target.group)) {
+    match (&event.kind, WritePhase::new(&event.kind, target.group)) {
         (_, Some((WritePhase::Response | WritePhase::NewLeader, _)))
         | (EventKind::OperationStarted { .. } | EventKind::Truncated { .. } | EventKind::ServerRemoved { .. }, _) => {
             true
@@ -132,7 +132,7 @@ fn is_narrated(event: &Event, target: &Target) -> bool {
             _,
         ) => false,
         // A command has no cause.
-        (kind, moment) => moment.is_none() && event.cause.is_none() && Traits::of(kind).is_incident,
+        (kind, moment) => moment.is_none() && event.cause.is_none() && Traits::from_kind(kind).is_incident,
     }
 }
 

@@ -36,7 +36,7 @@ impl CauseSearch {
     /// # Errors
     /// If there is no such file, or nothing is wrong with it.
     pub fn new(session: &Session, file: &str) -> Result<Self, WhyError> {
-        Ok(Self::of(session, file, Symptom::of_file(session, file)?))
+        Ok(Self::from_session(session, file, Symptom::for_file(session, file)?))
     }
 
     /// Starts to explain why an operation failed, or why a read was stale or corrupt.
@@ -44,16 +44,16 @@ impl CauseSearch {
     /// # Errors
     ///
     /// If there is no such operation, or it succeeded or is still pending.
-    pub fn of_operation(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
-        let symptom = Symptom::of_operation(session, operation)?;
+    pub fn for_operation(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
+        let symptom = Symptom::for_operation(session, operation)?;
         let Some(ending) = symptom.ending() else { return Err(WhyError::NoSuchOperation(operation)) };
         let EventKind::OperationStarted { file, .. } = ending.started.kind else {
             return Err(WhyError::NoSuchOperation(operation));
         };
-        Ok(Self::of(session, session.file_name(file), symptom))
+        Ok(Self::from_session(session, session.file_name(file), symptom))
     }
 
-    fn of(session: &Session, file: &str, symptom: Symptom) -> Self {
+    fn from_session(session: &Session, file: &str, symptom: Symptom) -> Self {
         let account = mechanism::explain(session, file, &symptom, &Attribution::default());
         let search = Reruns::new(session, symptom, &account.explanation);
         Self { account, search: Some(Box::new(search)) }

@@ -37,7 +37,7 @@ pub struct Told {
 }
 
 impl Told {
-    pub(super) fn of(session: &Session, name: &str) -> Self {
+    pub(super) fn new(session: &Session, name: &str) -> Self {
         let row = row_of(&session.world, name);
         let is_failed_read = |event: &Event| match &event.kind {
             EventKind::OperationRefused { file, kind: OperationKind::Read, .. }
@@ -100,7 +100,7 @@ impl Goal {
             ""
         };
         // The ledger's reason would name a version that may belong to another write here.
-        if self.trouble() == Trouble::Lost && Told::of(session, &self.file).acknowledged < before.acknowledged {
+        if self.trouble() == Trouble::Lost && Told::new(session, &self.file).acknowledged < before.acknowledged {
             return Some(format!(
                 "With this change, no acknowledged write is lost, and {} is {}.{caveat}",
                 row.name,

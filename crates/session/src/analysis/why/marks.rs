@@ -40,7 +40,7 @@ impl Session {
 }
 
 fn marks(session: &Session, file: FileId, lost: LostWrite) -> Option<Loss> {
-    let trace = Trace::of(session, session.events(), file, lost.operation)?;
+    let trace = Trace::new(session, session.events(), file, lost.operation)?;
     // A write with an earlier timestamp is lost as soon as it is acknowledged and a server has compared the two.
     let outranked = lost.outranked_by.and(trace.discarded.first().copied().max(trace.done));
     let marks = [outranked.or(trace.emptied), trace.promoted].into_iter().flatten();

@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_faults_with_the_same_effect_the_suspected_one_is_kept_and_called_replaceable() {
+    fn the_suspected_one_of_two_faults_with_the_same_effect_is_kept_and_called_replaceable() {
         let produces = |faults: &Faults| faults.contains(&0) && (faults.contains(&1) || faults.contains(&2));
         for (suspected, kept) in [(vec![], 1), (vec![2], 2)] {
             let (findings, _) = searched(3, &suspected, produces);

@@ -101,12 +101,12 @@ impl Session {
     ///
     /// If there is no such operation, or it succeeded or is still pending.
     pub fn why_operation(&self, operation: OperationId) -> Result<Explanation, WhyError> {
-        CauseSearch::of_operation(self, operation).map(CauseSearch::finish)
+        CauseSearch::for_operation(self, operation).map(CauseSearch::finish)
     }
 
     /// The explanation as far as the events show it, without repeating the run.
     pub(crate) fn explain_from_events(&self, file: &str) -> Result<Explanation, WhyError> {
-        Ok(self.explain_symptom(file, &Symptom::of_file(self, file)?))
+        Ok(self.explain_symptom(file, &Symptom::for_file(self, file)?))
     }
 
     /// Explains an operation from the events alone.
@@ -115,7 +115,7 @@ impl Session {
         file: &str,
         operation: OperationId,
     ) -> Result<Explanation, WhyError> {
-        Ok(self.explain_symptom(file, &Symptom::of_operation(self, operation)?))
+        Ok(self.explain_symptom(file, &Symptom::for_operation(self, operation)?))
     }
 
     /// Explains a history that is not linearizable from the events alone.

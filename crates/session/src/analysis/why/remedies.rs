@@ -58,10 +58,9 @@ pub struct RemediesFound {
 }
 
 /// What it takes to repeat the original run with a remedy.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RemediedRun {
+    /// The changed design.
     pub scenario: Arc<Scenario>,
     /// The user's commands as the remedy changes them. Times count from the start.
     pub commands: Vec<TimedCommand>,
@@ -134,7 +133,7 @@ impl Remedies {
     /// If there is no such file, or nothing is wrong with it.
     pub fn new(session: &Session, file: &str) -> Result<Self, WhyError> {
         let subject = file;
-        let symptom = Symptom::of_file(session, subject)?;
+        let symptom = Symptom::for_file(session, subject)?;
         let design = Design::new(session, Arc::clone(session.scenario()), subject);
         // The faults are aimed at the copies of a service's file.
         let file = design.file.as_str();
@@ -143,23 +142,23 @@ impl Remedies {
         let scenario = Arc::clone(session.scenario());
         let commands = session.commands_since_entry();
         let planned = scenario.plan.iter().map(|timed| &timed.command);
-        let mut copies = FileCopies::of(&scenario, commands.iter().map(|timed| &timed.command).chain(planned), file);
+        let mut copies = FileCopies::new(&scenario, commands.iter().map(|timed| &timed.command).chain(planned), file);
         if let Some(holders) = holders_before(session, file, onset(session, &explanation)) {
             copies.now = u8::try_from(holders.len()).ok();
         }
         let since = explanation.steps.first().map_or(EventId(0), |step| step.event);
-        let failure = OriginalFailure::of(session, &explanation, copies.now);
+        let failure = OriginalFailure::new(session, &explanation, copies.now);
         let settling = settling_time(&session.world);
         let patience = settling + client_timeout_limit(&session.world);
         Ok(Self {
-            waits: Waits::of(session, &commands, patience),
-            failure_waits: Waits::of(session, &failure.commands, patience),
+            waits: Waits::new(session, &commands, patience),
+            failure_waits: Waits::new(session, &failure.commands, patience),
             names: session.names(),
             seed: session.seed(),
             until: session.now().since(session.start()),
             goal: Goal { file: subject.to_owned(), symptom, settling },
             failure,
-            responses: Told::of(session, file),
+            responses: Told::new(session, file),
             commands,
             selection: Selection::new(helpful(session, subject, trouble, copies, since)),
             design,
@@ -227,7 +226,7 @@ impl Remedies {
                     Ok(Some(opened)) => {
                         let mut world = opened.session.world;
                         world.silence_clients();
-                        let failure = experiment::Failure::of_commands(&world, faults, Onsets::Lagging);
+                        let failure = experiment::Failure::from_commands(&world, faults, Onsets::Lagging);
                         Work::Experiment(Box::new(LossSearch::new(&world, &self.goal.file, vec![failure])))
                     }
                     Err(_) => break self.accept(*candidate, false),
@@ -272,7 +271,7 @@ impl Remedies {
         }
         // Only the changed run has names for the servers that it adds.
         let sentence = outcome.session.named(self.goal.saved(&outcome.session, outcome.is_lasting, self.responses)?);
-        let with = Told::of(&outcome.session, &self.design.file);
+        let with = Told::new(&outcome.session, &self.design.file);
         let commands_skipped =
             outcome.skipped + self.commands.len() - self.design.translate(changes, &self.commands).len();
         let cost = Told::cost(self.responses, with);
@@ -300,7 +299,7 @@ impl Remedies {
 
     fn survives_variation(&mut self, confirming: &mut Confirming, outcome: &Outcome) -> bool {
         let Some(variation) = confirming.variations.pop() else { return true };
-        let responses = || Told::of(&outcome.session, &self.design.file);
+        let responses = || Told::new(&outcome.session, &self.design.file);
         if !variation.has_change {
             let recurs = self.goal.recurs(&outcome.session, outcome.is_lasting);
             confirming.variations.retain(|other| other.has_change || !recurs);

@@ -37,30 +37,30 @@ pub(super) enum Symptom {
 
 impl Symptom {
     /// The worst current problem of a file. Of its operations, only the last counts.
-    pub(super) fn of_file(session: &Session, name: &str) -> Result<Self, WhyError> {
+    pub(super) fn for_file(session: &Session, name: &str) -> Result<Self, WhyError> {
         if let Some(service) = session.world.describe_service(name) {
-            return Self::of_service(session, &service).ok_or_else(|| WhyError::NothingWrong(name.to_owned()));
+            return Self::for_service(session, &service).ok_or_else(|| WhyError::NothingWrong(name.to_owned()));
         }
         let Some(row) = row_of(&session.world, name) else {
             // A client may have requested a file that no server ever logged.
             let mut failures = session.events().about(Subject::Failure).rev().filter_map(|event| ended(&event.kind));
             let last = failures.find(|(_, file)| session.file_name(*file) == name);
-            let failed = last.and_then(|(operation, _)| Self::of_operation(session, operation).ok());
+            let failed = last.and_then(|(operation, _)| Self::for_operation(session, operation).ok());
             return failed.ok_or_else(|| WhyError::NoSuchFile(name.to_owned()));
         };
         Self::worst(session, &row).ok_or_else(|| WhyError::NothingWrong(name.to_owned()))
     }
 
     /// Its present trouble, or else its last failed call, its last stale answer or its slowest call.
-    fn of_service(session: &Session, service: &ServiceDescription) -> Option<Self> {
-        if let Some(unserved) = Unserved::of(session, &service.name) {
+    fn for_service(session: &Session, service: &ServiceDescription) -> Option<Self> {
+        if let Some(unserved) = Unserved::new(session, &service.name) {
             let file = service.reads.filter(|_| unserved.trouble.lacks_file).map(|file| session.file_name(file));
-            let of_file = file.and_then(|file| Some(Box::new((file.to_owned(), Self::of_file(session, file).ok()?))));
+            let of_file = file.and_then(|file| Some(Box::new((file.to_owned(), Self::for_file(session, file).ok()?))));
             return Some(Self::Unserved(unserved, of_file));
         }
         let failed = failed_calls(session, service.id).next_back().and_then(|event| Some(ended(&event.kind)?.0));
         let wrong = failed.or_else(|| bad_reads(session, service).next_back());
-        Self::of_operation(session, wrong.or_else(|| slowest_call(session, service.id))?).ok()
+        Self::for_operation(session, wrong.or_else(|| slowest_call(session, service.id))?).ok()
     }
 
     /// Whether a service is free of it in a changed run, and of what it could have turned into.
@@ -79,19 +79,19 @@ impl Symptom {
         Lost::acknowledged(session, row)
             .map(Self::Lost)
             .or_else(|| Divergence::holds(session, row).then_some(Self::Divergence))
-            .or_else(|| Doubling::of(session, row).map(Self::Doubling))
+            .or_else(|| Doubling::new(session, row).map(Self::Doubling))
             .or_else(|| Lost::unacknowledged(session, row).map(Self::Lost))
             .or_else(|| outage(Outage::Unreadable))
-            .or_else(|| Self::of_operation(session, last_ending(session, row.file)?).ok())
+            .or_else(|| Self::for_operation(session, last_ending(session, row.file)?).ok())
             .or_else(|| outage(Outage::NoLeader))
             .or_else(|| Failed::overdue(session, row).map(Self::Failed))
-            .or_else(|| BadCopy::of(row).map(Self::Copy))
-            .or_else(|| Anomaly::of(session, &row.name).map(Self::Anomaly))
-            .or_else(|| Probed::of(session, &row.name).map(Self::Probed))
+            .or_else(|| BadCopy::from_row(row).map(Self::Copy))
+            .or_else(|| Anomaly::new(session, &row.name).map(Self::Anomaly))
+            .or_else(|| Probed::new(session, &row.name).map(Self::Probed))
     }
 
-    pub(super) fn of_operation(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
-        let ending = Box::new(Ending::of(session, operation)?);
+    pub(super) fn for_operation(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
+        let ending = Box::new(Ending::new(session, operation)?);
         Ok(match ending.trouble {
             Trouble::Failed => Self::Failed(Failed::Ended(ending)),
             Trouble::Slow => Self::Slow(SlowCall(ending)),

@@ -66,7 +66,7 @@ struct LogPosition {
 
 impl Trace {
     /// Follows a write to the end of `events`: the operation's attempt that was acknowledged, or else its first.
-    pub fn of(session: &Session, events: EventList<'_>, file: FileId, operation: OperationId) -> Option<Self> {
+    pub fn new(session: &Session, events: EventList<'_>, file: FileId, operation: OperationId) -> Option<Self> {
         let answered = answered_position(events, operation);
         let logging = |event: Event| match &event.kind {
             EventKind::UpdateLogged { server, group, version, operation: found, epoch, index, .. }

@@ -102,7 +102,7 @@ pub(super) struct Layout {
 
 impl OriginalFailure {
     /// `copies` is how many copies the file has, unless it is on every server.
-    pub(super) fn of(session: &Session, explanation: &Explanation, copies: Option<u8>) -> Self {
+    pub(super) fn new(session: &Session, explanation: &Explanation, copies: Option<u8>) -> Self {
         let since_start = |at: Time| Time::ZERO + at.max(session.start()).since(session.start());
         let mut commands = session.command_history();
         for timed in &mut commands {

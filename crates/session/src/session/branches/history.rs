@@ -38,7 +38,7 @@ pub(super) struct History {
 }
 
 impl History {
-    pub fn of(done: Vec<UndoStep>, undone: Vec<UndoStep>) -> Self {
+    pub fn new(done: Vec<UndoStep>, undone: Vec<UndoStep>) -> Self {
         Self { done, undone }
     }
 

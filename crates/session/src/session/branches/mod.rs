@@ -82,7 +82,8 @@ impl Branches {
     #[must_use]
     pub fn new(session: Session, name: &str) -> Self {
         let first = BranchId(0);
-        let branch = Branch { id: first, name: sanitize_name(name), fork: Fork::Root, run: Run::of(&session) };
+        let branch =
+            Branch { id: first, name: sanitize_name(name), fork: Fork::Root, run: Run::from_session(&session) };
         Self { session, list: vec![branch], current: first, next: 1, history: History::default() }
     }
 
@@ -114,7 +115,7 @@ impl Branches {
     pub fn list(&self) -> Vec<Branch> {
         let mut list = self.list.clone();
         if let Some(own) = list.iter_mut().find(|branch| branch.id == self.current) {
-            own.run = Run::of(&self.session);
+            own.run = Run::from_session(&self.session);
         }
         list
     }
@@ -310,7 +311,7 @@ impl Branches {
             self.session.retrace(&run.commands, run.now, run.end);
             self.session.seek_to_command(run.given);
         } else {
-            let opened = Opening::of_run(run, Some(run.now)).finish::<StoredError>()?;
+            let opened = Opening::from_run(run, Some(run.now)).finish::<StoredError>()?;
             self.session = opened.session;
         }
         Ok(())
@@ -346,7 +347,7 @@ impl Branches {
     fn add(&mut self, name: String, fork: Fork) -> BranchId {
         let id = BranchId(self.next);
         self.next += 1;
-        self.list.push(Branch { id, name, fork, run: Run::of(&self.session) });
+        self.list.push(Branch { id, name, fork, run: Run::from_session(&self.session) });
         id
     }
 
@@ -367,7 +368,7 @@ impl Branches {
     /// If there is no such branch.
     pub fn run(&self, id: BranchId) -> Result<Arc<Run>, BranchError> {
         if id == self.current {
-            return Ok(Run::of(&self.session));
+            return Ok(Run::from_session(&self.session));
         }
         self.find(id).map(|branch| Arc::clone(&branch.run))
     }

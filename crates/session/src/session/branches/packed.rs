@@ -134,13 +134,13 @@ fn to_u32(count: usize) -> u32 {
 }
 
 impl Packed {
-    pub fn of(present: &Snapshot, next: u32, done: &[UndoStep], undone: &[UndoStep]) -> Self {
+    pub fn new(present: &Snapshot, next: u32, done: &[UndoStep], undone: &[UndoStep]) -> Self {
         let mut packer = Packer::default();
         let present = packer.snapshot(present);
         let done = packer.steps(done);
         let undone = packer.steps(undone);
         let runs = packer.runs();
-        let scenarios = packer.scenarios.iter().map(|scenario| PackedScenario::of(scenario)).collect();
+        let scenarios = packer.scenarios.iter().map(|scenario| PackedScenario::from_scenario(scenario)).collect();
         let engines = packer.runs.iter().map(|run| run.engine.name().map(str::to_owned)).collect();
         Self { version: VERSION, scenarios, runs, present, next, done, undone, engines }
     }

@@ -23,7 +23,7 @@ impl Branches {
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let (done, undone) = self.history.last(STEPS_STORED);
-        let packed = Packed::of(&self.snapshot(), self.next, done, undone);
+        let packed = Packed::new(&self.snapshot(), self.next, done, undone);
         // Postcard can encode everything in a run.
         let bytes = postcard::to_vec(&packed).unwrap_or_default();
         debug_assert!(!bytes.is_empty(), "branches have an encoding");
@@ -63,13 +63,13 @@ impl StoredBranches {
     pub fn read(bytes: &[u8]) -> Result<Self, StoredError> {
         let Unpacked { present, next, done, undone } = unpacked(bytes)?.unpack()?;
         let run = Arc::clone(present.run().map_err(|_| StoredError::Damaged)?);
-        Ok(Self { present, next, history: History::of(done, undone), run })
+        Ok(Self { present, next, history: History::new(done, undone), run })
     }
 
     /// The opening that replays the current run up to the time at which it was stored.
     #[must_use]
     pub fn opening(&self) -> Opening {
-        Opening::of_run(&self.run, Some(self.run.now))
+        Opening::from_run(&self.run, Some(self.run.now))
     }
 
     /// Combines the branches with the opened session of the current run.

@@ -24,7 +24,7 @@ impl Branches {
     pub fn opening_for(&self, turn: Turn) -> Result<Option<Opening>, BranchError> {
         let Some(run) = self.target(turn)? else { return Ok(None) };
         if !self.has_same_inputs(&run) {
-            return Ok(Some(Opening::of_run(&run, Some(run.now))));
+            return Ok(Some(Opening::from_run(&run, Some(run.now))));
         }
         let is_near = self.session.has_met(&run.commands, run.now);
         Ok((!is_near).then(|| Opening::from_session(&self.session, &run)))

@@ -37,7 +37,7 @@ impl Block {
     /// Does nothing if the block is already packed.
     pub fn pack(&mut self) {
         if let Self::Plain(events) = self
-            && let Some(packed) = PackedEvents::of(events)
+            && let Some(packed) = PackedEvents::from_events(events)
         {
             *self = Self::Packed(packed);
         }
@@ -72,7 +72,7 @@ type PackedEvent<Kind> = (u64, Option<u64>, Kind);
 
 impl PackedEvents {
     /// Returns none if there are no events.
-    fn of(events: &[Event]) -> Option<Self> {
+    fn from_events(events: &[Event]) -> Option<Self> {
         let first = events.first()?;
         let mut before = first.at.as_micros();
         let mut bytes = Vec::with_capacity(events.len() * 24);

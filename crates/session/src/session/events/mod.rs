@@ -58,7 +58,8 @@ impl Events {
             "a replay produces the same events"
         );
         self.past += fresh.len();
-        let mut incidents = fresh[replayed..].iter().filter(|event| Traits::of(&event.kind).is_incident).peekable();
+        let mut incidents =
+            fresh[replayed..].iter().filter(|event| Traits::from_kind(&event.kind).is_incident).peekable();
         if incidents.peek().is_some() {
             Arc::make_mut(&mut self.incidents).extend(incidents.cloned());
         }
@@ -68,7 +69,7 @@ impl Events {
             let before = open.len();
             open.extend(new.by_ref().take(BLOCK - before));
             let after = open.len();
-            let summary = (after == BLOCK).then(|| Arc::new(Summary::of(open)));
+            let summary = (after == BLOCK).then(|| Arc::new(Summary::from_events(open)));
             self.count += after - before;
             self.summaries.extend(summary);
         }
@@ -225,7 +226,7 @@ mod tests {
             let until = one.max(other);
             let list = events.past().skip(from).first(until - from);
             let plain = &all[from..until];
-            let names = Traits::of(&all[below(all.len())].kind);
+            let names = Traits::from_kind(&all[below(all.len())].kind);
             let copy = names.file.zip(names.version).map(|(file, version)| Subject::Version(file, version));
             let of_file = names.file.into_iter().flat_map(|file| [Subject::File(file), Subject::Acknowledged(file)]);
             let subjects = of_file.chain(copy).chain(names.operation.map(Subject::Operation));
@@ -237,7 +238,7 @@ mod tests {
                     assert_eq!(list.acknowledged(file), expected.len());
                 }
             }
-            let incidents = plain.iter().filter(|event| Traits::of(&event.kind).is_incident);
+            let incidents = plain.iter().filter(|event| Traits::from_kind(&event.kind).is_incident);
             assert!(list.incidents().iter().eq(incidents));
         }
         assert!(events.past().incidents().len() < all.len() / 20, "incidents are few");

@@ -25,7 +25,7 @@ pub enum Subject {
 
 impl Subject {
     pub(super) fn matches_event(self, event: &Event) -> bool {
-        let names = Traits::of(&event.kind);
+        let names = Traits::from_kind(&event.kind);
         match self {
             Self::Operation(operation) => names.operation == Some(operation),
             Self::File(file) => names.file == Some(file),
@@ -39,7 +39,7 @@ impl Subject {
 
 /// The group whose leader or in-sync set the event is about, if any.
 pub fn leads(kind: &EventKind) -> Option<GroupId> {
-    Traits::of(kind).led
+    Traits::from_kind(kind).led
 }
 
 /// Whether a client received the ack for a write or a deletion.

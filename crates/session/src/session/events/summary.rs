@@ -30,11 +30,11 @@ pub(super) struct Summary {
 }
 
 impl Summary {
-    pub fn of(events: &[Event]) -> Self {
+    pub fn from_events(events: &[Event]) -> Self {
         let mut summary = Self::default();
         let mut files: Vec<FileSummary> = Vec::new();
         for event in events {
-            let Traits { operation, file, version, .. } = Traits::of(&event.kind);
+            let Traits { operation, file, version, .. } = Traits::from_kind(&event.kind);
             if let Some(operation) = operation {
                 summary.operations = Some(widened(summary.operations, operation));
             }

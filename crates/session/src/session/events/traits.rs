@@ -51,13 +51,13 @@ pub(crate) struct Numbers<'a> {
     pub file: Option<&'a mut FileId>,
 }
 
-/// Generates `Traits::of` and `Numbers::of` from one table. A row lists event kinds, their sort and place, and in
+/// Generates `Traits::from_kind` and `Numbers::from_kind` from one table. A row lists event kinds, their sort and place, and in
 /// brackets the fields to extract.
 macro_rules! table {
     ($($($kind:pat_param)|+ => $traits:expr, [$($field:ident)*];)+) => {
         impl Traits {
             #[allow(clippy::match_same_arms, reason = "a table for two functions")]
-            pub(crate) fn of(kind: &EventKind) -> Self {
+            pub(crate) fn from_kind(kind: &EventKind) -> Self {
                 match kind {
                     $($($kind)|+ => { let traits: Self = $traits; $(let traits = table!(@read traits $field $field);)* traits })+
                 }
@@ -66,7 +66,7 @@ macro_rules! table {
 
         impl<'a> Numbers<'a> {
             #[allow(unused_variables, clippy::match_same_arms, reason = "a table for two functions")]
-            pub(crate) fn of(kind: &'a mut EventKind) -> Self {
+            pub(crate) fn from_kind(kind: &'a mut EventKind) -> Self {
                 match kind {
                     $($($kind)|+ => { let numbers = Self::default(); $(let numbers = table!(@lend numbers $field $field);)* numbers })+
                 }

@@ -106,7 +106,7 @@ impl Opening {
     /// # Errors
     ///
     /// If the link is damaged, refers to something unknown, or exceeds a limit.
-    pub fn of_link(link: &str) -> Result<Self, LinkError> {
+    pub fn from_link(link: &str) -> Result<Self, LinkError> {
         let link = match SharedAddress::parse(link).ok_or(LinkError::Format)? {
             SharedAddress::Run(link) => link,
             SharedAddress::Example(slug) => {
@@ -132,7 +132,7 @@ impl Opening {
     #[must_use]
     pub fn like(scenario: &Arc<Scenario>, seed: u64, commands: Vec<TimedCommand>) -> Self {
         Self {
-            script: Script { then: Then::Beginning, ..Script::of(commands, CommandSource::Other) },
+            script: Script { then: Then::Beginning, ..Script::new(commands, CommandSource::Other) },
             ..Self::new(scenario, seed)
         }
     }
@@ -140,7 +140,7 @@ impl Opening {
     /// Like [`Self::like`], but advances to `until` after the start instead of seeking back.
     #[must_use]
     pub fn like_until(scenario: &Arc<Scenario>, seed: u64, commands: Vec<TimedCommand>, until: Span) -> Self {
-        let script = Script { until: Some(Time::ZERO + until), ..Script::of(commands, CommandSource::Other) };
+        let script = Script { until: Some(Time::ZERO + until), ..Script::new(commands, CommandSource::Other) };
         Self { script, ..Self::new(scenario, seed) }
     }
 
@@ -160,10 +160,10 @@ impl Opening {
 
     /// Opens a recorded run, including its future, at its start or at the time `at`.
     #[must_use]
-    pub fn of_run(run: &Arc<Run>, at: Option<Time>) -> Self {
+    pub fn from_run(run: &Arc<Run>, at: Option<Time>) -> Self {
         let commands = if run.is_validated() { Vec::new() } else { run.commands.clone() };
         let then = Then::Follow(Arc::clone(run), at);
-        let script = Script { then, engine: run.engine.clone(), ..Script::of(commands, CommandSource::Stored) };
+        let script = Script { then, engine: run.engine.clone(), ..Script::new(commands, CommandSource::Stored) };
         Self { script, ..Self::new(&run.scenario, run.seed) }
     }
 
@@ -211,7 +211,6 @@ impl Opening {
     }
 
     /// Whether it can't go on until a page has downloaded a protocol or the interpreter.
-    #[doc(hidden)]
     #[must_use]
     pub fn awaits_download(&self) -> bool {
         matches!(&self.stage, OpeningStage::Awaiting { scenario, .. } if scenario.settings.awaits_download())
@@ -268,7 +267,7 @@ impl Opening {
 }
 
 impl Script {
-    fn of(commands: Vec<TimedCommand>, origin: CommandSource) -> Self {
+    fn new(commands: Vec<TimedCommand>, origin: CommandSource) -> Self {
         let commands: Vec<PackedCommand> = commands.into_iter().map(PackedCommand::from).collect();
         Self { origin, commands: commands.into_iter(), ..Self::empty() }
     }
@@ -293,7 +292,7 @@ impl Session {
     /// If the link is damaged, refers to something unknown, exceeds a limit, or has a command that can't be applied. In
     /// a link from another engine, such a command is skipped instead: see [`Self::engine_notice`].
     pub fn from_link(link: &str) -> Result<Self, LinkError> {
-        Opening::of_link(link)?.finish::<LinkError>().map(|opened| opened.session)
+        Opening::from_link(link)?.finish::<LinkError>().map(|opened| opened.session)
     }
 
     /// The commands applied so far, with times relative to the start of the run.
@@ -308,14 +307,14 @@ impl Session {
 }
 
 impl Run {
-    /// Opens the run at its start, including its recorded future. [`Opening::of_run`] does the same incrementally.
+    /// Opens the run at its start, including its recorded future. [`Opening::from_run`] does the same incrementally.
     ///
     /// # Errors
     ///
     /// If it is a damaged stored run. A command that can't be applied is skipped: see [`Session::engine_notice`].
     pub fn open(&self) -> Result<Session, StoredError> {
         let run = Arc::new(self.clone());
-        Opening::of_run(&run, None).finish::<StoredError>().map(|opened| opened.session)
+        Opening::from_run(&run, None).finish::<StoredError>().map(|opened| opened.session)
     }
 }
 

@@ -89,7 +89,7 @@ fn opening_a_link_in_slices_gives_the_same_session() {
         let whole = Session::from_link(&link).expect("the link is valid");
         assert_eq!((whole.now(), whole.given()), (session.now(), 2));
         for pieces in BUDGETS {
-            let opening = Opening::of_link(&link).expect("the link is valid");
+            let opening = Opening::from_link(&link).expect("the link is valid");
             let (opened, slices) = sliced(opening, pieces);
             assert_same(&opened.session, &whole, &scenario.slug);
             assert_eq!(opened.given, 2);
@@ -124,9 +124,9 @@ fn a_recorded_run_opened_in_slices_resumes_where_it_was_left() {
         let restored = stored.with(opened.session);
         assert_same(restored.session(), branches.session(), "stored");
         let run = branches.run(branches.current()).expect("the branch exists");
-        assert_same(&sliced(Opening::of_run(&run, Some(run.now)), pieces).0.session, branches.session(), "known");
+        assert_same(&sliced(Opening::from_run(&run, Some(run.now)), pieces).0.session, branches.session(), "known");
         assert_same(
-            &sliced(Opening::of_run(&run, None), pieces).0.session,
+            &sliced(Opening::from_run(&run, None), pieces).0.session,
             &run.open().expect("the input is valid"),
             "begun",
         );
@@ -174,15 +174,15 @@ fn a_sliced_switch_matches_a_direct_one_and_a_stale_one_changes_nothing() {
 fn an_opening_can_be_dropped_after_any_slice_and_restarted() {
     let scenario = busy();
     let link = run_with_commands(&scenario).to_link();
-    let (whole, slices) = sliced(Opening::of_link(&link).expect("the input is valid"), 40);
+    let (whole, slices) = sliced(Opening::from_link(&link).expect("the input is valid"), 40);
     for dropped_after in 0..slices.min(40) {
-        let mut opening = Opening::of_link(&link).expect("the input is valid");
+        let mut opening = Opening::from_link(&link).expect("the input is valid");
         for _ in 0..dropped_after {
             assert!(opening.go_on(budget(40)).expect("the run opens").is_none());
         }
         drop(opening);
     }
-    let (again, _) = sliced(Opening::of_link(&link).expect("the input is valid"), 40);
+    let (again, _) = sliced(Opening::from_link(&link).expect("the input is valid"), 40);
     assert_same(&again.session, &whole.session, "after all those that were dropped");
 }
 
@@ -208,6 +208,6 @@ fn a_damaged_link_gives_the_same_error_when_opened_in_slices() {
     let link = session.to_link();
     for bad in ["", "r2.", "r2.!!", &link[..link.len() - 9]] {
         let whole = Session::from_link(bad).expect_err("it is damaged");
-        assert_eq!(Opening::of_link(bad).map(|_| ()), Err(whole), "{bad}");
+        assert_eq!(Opening::from_link(bad).map(|_| ()), Err(whole), "{bad}");
     }
 }

@@ -37,7 +37,7 @@ struct Started {
 
 impl Waits {
     /// The waits between these commands of a session. There are none unless it is a headless test.
-    pub(crate) fn of(session: &Session, commands: &[TimedCommand], patience: Span) -> Self {
+    pub(crate) fn new(session: &Session, commands: &[TimedCommand], patience: Span) -> Self {
         if session.scenario().title != HEADLESS_TITLE {
             return Self::default();
         }

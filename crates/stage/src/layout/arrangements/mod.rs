@@ -25,7 +25,7 @@ pub(super) struct Metrics {
 }
 
 impl Metrics {
-    pub(super) fn of(style: Style) -> Self {
+    pub(super) fn from_style(style: Style) -> Self {
         match style {
             Style::Roomy(_) => Self { style, widths: (176.0, 250.0), client: (92.0, 44.0) },
             Style::Tight(_) => Self { style, widths: (112.0, 200.0), client: (64.0, 32.0) },
@@ -219,7 +219,7 @@ fn put_hub(builder: &mut Builder<'_>, hub: usize, centre: Point, width: f64) {
     let copies = builder.input.servers[hub].copies;
     let style =
         if style == Style::Line { Style::Tight(if builder.area.height > 300.0 { 3 } else { 1 }) } else { style };
-    let metrics = Metrics::of(style);
+    let metrics = Metrics::from_style(style);
     builder.put(hub, centre, (metrics.width(width), metrics.height(copies, 0.0)));
     builder.arrangement.nodes[hub].style = style;
     builder.link_clients(hub);
@@ -248,8 +248,11 @@ fn fan_right(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
     let line = if area.width > 900.0 { (170.0 + 85.0 * number(copies)).max(320.0) } else { area.width * 0.3 };
     let width = builder.metrics.width(if builder.metrics.style == Style::Line { line } else { area.width * 0.25 });
     column(&mut builder, &replicas, width);
-    let hub_width =
-        if builder.metrics.style == Style::Line { Metrics::of(Style::Tight(1)).width(area.width * 0.2) } else { width };
+    let hub_width = if builder.metrics.style == Style::Line {
+        Metrics::from_style(Style::Tight(1)).width(area.width * 0.2)
+    } else {
+        width
+    };
     let free = area.width - client - hub_width - width;
     let centre = Point { x: area.x + client + free * 0.42 + hub_width / 2.0, y: area.centre().y };
     let centre = if replicas.len() == 1 { Point { y: centre.y + area.height * 0.12, ..centre } } else { centre };
@@ -285,7 +288,7 @@ fn fan_narrow(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
     let (client_width, client_height) = builder.metrics.client;
     let width = builder.metrics.width(area.width * 0.38);
     column(&mut builder, &replicas, width);
-    let hub_width = builder.metrics.width(area.width * 0.3).max(Metrics::of(Style::Tight(1)).widths.0);
+    let hub_width = builder.metrics.width(area.width * 0.3).max(Metrics::from_style(Style::Tight(1)).widths.0);
     put_hub(&mut builder, hub, Point { x: area.x + hub_width / 2.0, y: area.y + area.height * 0.62 }, hub_width);
     let clients_width = number(builder.input.clients.len()) * (client_width + 10.0) - 10.0;
     builder

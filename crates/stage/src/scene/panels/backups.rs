@@ -28,7 +28,7 @@ pub struct Backup {
 }
 
 impl Backup {
-    pub(super) fn of(session: &Session, backup: &BackupView) -> Self {
+    pub(super) fn new(session: &Session, backup: &BackupView) -> Self {
         let settings = &backup.settings;
         let count = backup.files.len();
         let kind = match (settings.delay, settings.log_archive) {

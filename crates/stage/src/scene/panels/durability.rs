@@ -34,7 +34,7 @@ pub struct Durability {
 
 impl Durability {
     /// Returns `None` if the model can't represent the design.
-    pub(super) fn of(session: &Session, view: &View, before: Option<&Self>) -> Option<Self> {
+    pub(super) fn new(session: &Session, view: &View, before: Option<&Self>) -> Option<Self> {
         let scenario = session.scenario();
         let now = Time::ZERO + view.now.since(session.start());
         let counts_correlated =

@@ -69,7 +69,7 @@ pub struct Faults {
 
 impl Faults {
     /// Reads only the events that are new since `before`.
-    pub(super) fn of(session: &Session, view: &View, before: Option<&Self>) -> Self {
+    pub(super) fn new(session: &Session, view: &View, before: Option<&Self>) -> Self {
         let events = session.events();
         let is_same_run = |before: &&Self| {
             let read = events.first(before.read);

@@ -56,7 +56,7 @@ impl RingFile {
 }
 
 impl HashRing {
-    pub(super) fn of(session: &Session, view: &View, before: Option<&Self>) -> Self {
+    pub(super) fn new(session: &Session, view: &View, before: Option<&Self>) -> Self {
         let settings = &session.scenario().settings;
         let present = view.servers.iter().map(|server| (server.id, server.zone));
         let ring = match before.filter(|before| before.ring.settings() == settings.ring) {

@@ -104,35 +104,35 @@ impl Panel {
             StagePart::HashRing => {
                 let before =
                     before.iter().find_map(|one| if let Self::HashRing(ring) = one { Some(ring) } else { None });
-                Some(Self::HashRing(HashRing::of(session, view, before)))
+                Some(Self::HashRing(HashRing::new(session, view, before)))
             }
             StagePart::Lease if has_roles => Some(Self::Leases(leases(session, view))),
             StagePart::Window if session.description().has_appointed_leader() => {
                 Some(Self::Window(window(session, view)))
             }
             StagePart::InSyncSet if has_roles => Some(Self::InSync(in_sync(session, view))),
-            StagePart::VersionVectors => Vectors::of(session, view).map(Self::Vectors),
+            StagePart::VersionVectors => Vectors::new(session, view).map(Self::Vectors),
             StagePart::Faults => {
                 let before =
                     before.iter().find_map(|one| if let Self::Faults(own) = one { Some(&**own) } else { None });
-                Some(Self::Faults(Box::new(Faults::of(session, view, before))))
+                Some(Self::Faults(Box::new(Faults::new(session, view, before))))
             }
             StagePart::Durability => {
-                Durability::of(session, view, before.iter().find_map(Self::durability)).map(Self::Durability)
+                Durability::new(session, view, before.iter().find_map(Self::durability)).map(Self::Durability)
             }
             StagePart::Settings => {
                 let before = before.iter().find_map(|one| if let Self::Settings(own) = one { Some(own) } else { None });
-                Settings::of(session, before).map(Self::Settings)
+                Settings::new(session, before).map(Self::Settings)
             }
             _ => None,
         };
-        let backups = session.backups().into_iter().map(|backup| Self::Backup(Backup::of(session, &backup)));
+        let backups = session.backups().into_iter().map(|backup| Self::Backup(Backup::new(session, &backup)));
         let mut all: Vec<Self> = backups.chain(parts.filter_map(panel)).collect();
         if !show.contains(&StagePart::VersionVectors) {
             // They stay after a conflict, so that the stage doesn't jump back and forth.
             let were_shown = before.iter().any(|panel| matches!(panel, Self::Vectors(_)));
             all.extend(
-                Vectors::of(session, view).filter(|vectors| were_shown || vectors.has_conflict()).map(Self::Vectors),
+                Vectors::new(session, view).filter(|vectors| were_shown || vectors.has_conflict()).map(Self::Vectors),
             );
         }
         let chart = all.iter().find_map(Self::durability).map(|own| Self::Chart(Rc::clone(&own.chart)));

@@ -17,7 +17,7 @@ pub struct Settings {
 
 impl Settings {
     /// Returns `None` once a command has changed the settings.
-    pub(super) fn of(session: &Session, before: Option<&Self>) -> Option<Self> {
+    pub(super) fn new(session: &Session, before: Option<&Self>) -> Option<Self> {
         if session.events().incidents().iter().any(|event| matches!(event.kind, EventKind::PolicyChanged { .. })) {
             return None;
         }

@@ -10,7 +10,7 @@ fn panel(session: &Session) -> Panel {
 }
 
 fn ring(session: &Session) -> HashRing {
-    HashRing::of(session, &session.view(), None)
+    HashRing::new(session, &session.view(), None)
 }
 
 fn write(session: &mut Session, file: String, placement: Placement) {
@@ -161,11 +161,11 @@ fn faults_at_end(acks: &str, kill: &str) -> Faults {
     let mut faults = Faults::default();
     for _ in 0..100 {
         session.advance(session.now() + Span::from_millis(15));
-        faults = Faults::of(&session, &session.view(), Some(&faults));
+        faults = Faults::new(&session, &session.view(), Some(&faults));
     }
-    assert_eq!(faults, Faults::of(&session, &session.view(), None));
+    assert_eq!(faults, Faults::new(&session, &session.view(), None));
     session.seek(session.start());
-    assert_eq!(Faults::of(&session, &session.view(), Some(&faults)).periods, []);
+    assert_eq!(Faults::new(&session, &session.view(), Some(&faults)).periods, []);
     faults
 }
 
@@ -184,7 +184,7 @@ fn the_timeline_agrees_with_the_cluster_throughout_a_storm() {
     for _ in 0..110 {
         session.advance(session.now() + Span::from_millis(200));
         let view = session.view();
-        faults = Faults::of(&session, &view, Some(&faults));
+        faults = Faults::new(&session, &view, Some(&faults));
         let open = || faults.periods.iter().filter(|fault| fault.end.is_none());
         for server in &view.servers {
             assert_eq!(open().any(|fault| fault.server == Some(server.id)), server.status != ServerStatus::Up);
@@ -202,16 +202,16 @@ fn correlated_failures_count_once_the_planned_outage_has_happened() {
     let mut session =
         run("durability = { disks = 1000, failure_rate = '1.36 %', repair = '1 day', burst = '1 % once a year' }
         at = [{ time = '100 ms', kill = ['S1', 'S2', 'S3'] }]");
-    let before = Durability::of(&session, &session.view(), None).unwrap();
+    let before = Durability::new(&session, &session.view(), None).unwrap();
     assert!(before.nines.starts_with("10.") && !before.chart.contains("correlated"), "{}", before.nines);
     session.advance(session.start() + Span::from_millis(200));
-    let after = Durability::of(&session, &session.view(), Some(&before)).unwrap();
+    let after = Durability::new(&session, &session.view(), Some(&before)).unwrap();
     assert!(after.nines.starts_with("6.") && after.has_burst, "{}", after.nines);
 }
 
 #[test]
 fn settings_have_their_database_s_syntax_and_an_empty_panel_is_left_out() {
     let session = run("system = { name = 'postgresql', synchronous_standby_names = '' }");
-    assert_eq!(Settings::of(&session, None).unwrap().lines, ["synchronous_standby_names = ''"]);
+    assert_eq!(Settings::new(&session, None).unwrap().lines, ["synchronous_standby_names = ''"]);
     assert_eq!(story(&run("show = ['settings', 'lease']")).panels, []);
 }

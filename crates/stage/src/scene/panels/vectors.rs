@@ -41,7 +41,7 @@ impl Tally {
 
 impl Vectors {
     /// None unless some running server keeps vectors for it.
-    pub(super) fn of(session: &Session, view: &View) -> Option<Self> {
+    pub(super) fn new(session: &Session, view: &View) -> Option<Self> {
         let file = view.operations.last()?.file;
         let has_vectors = view.servers.iter().any(|server| !session.version_vectors(server.id, file).is_empty());
         let described = has_vectors.then(|| session.describe(file))??;

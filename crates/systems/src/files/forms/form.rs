@@ -20,7 +20,7 @@ pub(super) enum Form {
 }
 
 impl Form {
-    pub fn of(file: &File) -> Self {
+    pub fn from_file(file: &File) -> Self {
         let keys: Vec<&str> =
             file.text.lines().filter_map(|line| line.split_once(':')).map(|(key, _)| key.trim_matches('"')).collect();
         let has = |wanted: Names| keys.iter().any(|key| wanted.contains(key));

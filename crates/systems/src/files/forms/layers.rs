@@ -13,11 +13,11 @@ pub(in crate::files) struct Layers<'a> {
 }
 
 impl<'a> Layers<'a> {
-    pub fn of(given: &'a [File<'a>]) -> Result<Self, FileError> {
+    pub fn from_given(given: &'a [File<'a>]) -> Result<Self, FileError> {
         let mut compose = Vec::new();
         let mut values = Vec::new();
         for file in given {
-            match Form::of(file) {
+            match Form::from_file(file) {
                 Form::Compose | Form::ComposeFragment => compose.push(file),
                 Form::HelmValues => values.push(file),
                 _ => {}

@@ -57,7 +57,7 @@ pub(super) fn extracts<'a>(
     wanted: Option<System>,
     read_output: impl Fn(&'a File<'a>, Option<System>) -> Result<Option<Extract<'a>>, FileError>,
 ) -> Result<Option<Vec<Extract<'a>>>, FileError> {
-    let form = Form::of(file);
+    let form = Form::from_file(file);
     if !matches!(form, Form::Manifest | Form::Compose) {
         refuse_other_tools(file)?;
         if let Some(extract) = read_output(file, wanted)? {

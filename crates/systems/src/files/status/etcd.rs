@@ -35,7 +35,7 @@ struct Endpoint<'t> {
 }
 
 impl<'t> Endpoint<'t> {
-    fn of(voter: &Voter, lines: &[Line<'t>]) -> Option<Self> {
+    fn new(voter: &Voter, lines: &[Line<'t>]) -> Option<Self> {
         lines.iter().find_map(|line| {
             let cells: Vec<&str> = line.text.split(", ").collect();
             let [_url, id, version, _size, _is_leader, rest @ ..] = &cells[..] else { return None };
@@ -50,7 +50,7 @@ pub(super) fn extract<'a>(file: &'a File<'a>, lines: &[Line<'a>]) -> Option<Extr
     let line = voters.first()?.line;
     let mut extract = Extract::live(file, System::Etcd);
     observe_machines(line, voters.iter().map(|voter| voter.peer_url), &mut extract);
-    let endpoints: Vec<Endpoint> = voters.iter().filter_map(|voter| Endpoint::of(voter, lines)).collect();
+    let endpoints: Vec<Endpoint> = voters.iter().filter_map(|voter| Endpoint::new(voter, lines)).collect();
     let mut members = voters.len();
     if let Some(first) = endpoints.first() {
         observe_version(first.version, &mut extract);

@@ -43,7 +43,7 @@ enum CommitLevel {
 }
 
 impl CommitLevel {
-    fn of(row: &Row) -> Self {
+    fn from_row(row: &Row) -> Self {
         match &*row.value.trim_start_matches("synchronous_commit=").to_ascii_lowercase() {
             "local" => Self::Local,
             "remote_write" => Self::RemoteWrite,
@@ -235,9 +235,9 @@ fn read_replication(status: &Status, patroni: Option<&Patroni>, extract: &mut Ex
 /// Takes the weakest `synchronous_commit` of any role or database.
 fn commit_level(status: &Status, extract: &mut Extract) -> CommitLevel {
     let Some(own) = status.get("synchronous_commit") else { return CommitLevel::On };
-    let weaker = status.all("override").filter(|row| CommitLevel::of(row) < CommitLevel::of(own));
-    let weakest = weaker.min_by_key(|row| CommitLevel::of(row)).unwrap_or(own);
-    let level = CommitLevel::of(weakest);
+    let weaker = status.all("override").filter(|row| CommitLevel::from_row(row) < CommitLevel::from_row(own));
+    let weakest = weaker.min_by_key(|row| CommitLevel::from_row(row)).unwrap_or(own);
+    let level = CommitLevel::from_row(weakest);
     extract.set(weakest.line, own.name, level.name());
     if weakest.line != own.line {
         extract.difference(&format!("A role or database sets `synchronous_commit` to {}, and the answer is for its commits. Undo that with ALTER ROLE or ALTER DATABASE.", level.name()));

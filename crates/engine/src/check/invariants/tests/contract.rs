@@ -76,7 +76,7 @@ fn break_one(world: &mut FakeWorld, invariant: Invariant) -> Option<()> {
 }
 
 /// The others need a log or a protocol's own code.
-fn of_any_protocol() -> impl Iterator<Item = Invariant> {
+fn common_invariants() -> impl Iterator<Item = Invariant> {
     let is_special = |one: &Invariant| Invariant::OF_CONSENSUS.contains(one) || *one == Invariant::HandlersSucceed;
     Invariant::ALL.iter().copied().filter(move |invariant| !is_special(invariant))
 }
@@ -84,7 +84,7 @@ fn of_any_protocol() -> impl Iterator<Item = Invariant> {
 #[test]
 fn what_a_contract_promises_is_checked_and_nothing_else() {
     for contract in contracts() {
-        for invariant in of_any_protocol() {
+        for invariant in common_invariants() {
             let mut world = FakeWorld::under(contract);
             assert_eq!(break_one(&mut world, invariant).is_some(), invariant.holds_at_each_step());
             let found = || world.checker.violations().iter().map(|violation| violation.invariant);
@@ -115,7 +115,7 @@ fn convergence_is_required_only_with_fencing() {
 fn invariants_without_a_guarantee_are_listed() {
     let unpromised = |policy: Policy| {
         let contract = ProtocolKind::default().contract(&policy);
-        of_any_protocol().filter(|one| !one.is_promised(&contract)).collect::<Vec<Invariant>>()
+        common_invariants().filter(|one| !one.is_promised(&contract)).collect::<Vec<Invariant>>()
     };
     let with = |control| Policy { control, ..Policy::default() };
     let usual = ControlPolicy::default();

@@ -63,12 +63,12 @@ impl Assignments {
     }
 
     /// The servers that the ring assigns to the group, in ring order.
-    pub fn of_group(&self, group: GroupId) -> &[ServerId] {
+    pub fn group_servers(&self, group: GroupId) -> &[ServerId] {
         self.of_groups.get(&group).map_or(&[], Vec::as_slice)
     }
 
     /// The groups that the ring assigns to the server, ordered by id.
-    pub fn of_server(&self, server: ServerId) -> impl Iterator<Item = GroupId> + '_ {
+    pub fn server_groups(&self, server: ServerId) -> impl Iterator<Item = GroupId> + '_ {
         self.of_servers.get(&server).into_iter().flatten().copied()
     }
 }
@@ -90,7 +90,7 @@ mod tests {
         let servers = places.map(|(server, zone)| (server, ServerConfig::new(zone))).collect();
         let groups = (1..=20).map(|number| (GroupId(number), spec(number))).collect();
         let policy = Policy::default();
-        let timing = crate::replication::Timing::of_heartbeats(policy.control.heartbeat_every);
+        let timing = crate::replication::Timing::from_heartbeats(policy.control.heartbeat_every);
         let mut configuration =
             Configuration { policy, timing, ring: settings, servers, groups, health_checked: BTreeSet::new() };
         let mut assignments = Assignments::new(ring.clone(), &configuration);
@@ -103,9 +103,9 @@ mod tests {
         assert!(assignments.knows(GroupId(0)));
         for number in 1..=21 {
             let group = GroupId(number);
-            assert_eq!(assignments.of_group(group), ring.members(number, 3), "{group}");
+            assert_eq!(assignments.group_servers(group), ring.members(number, 3), "{group}");
             for server in configuration.servers.keys() {
-                let is_assigned = assignments.of_server(*server).any(|found| found == group);
+                let is_assigned = assignments.server_groups(*server).any(|found| found == group);
                 assert_eq!(is_assigned, ring.members(number, 3).contains(server), "{group} and {server}");
             }
         }

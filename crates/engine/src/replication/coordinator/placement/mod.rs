@@ -53,7 +53,7 @@ impl Placer {
 
     /// The servers that the ring assigns to the group, in ring order.
     pub fn on_ring(&self, group: GroupId) -> &[ServerId] {
-        self.assignments.of_group(group)
+        self.assignments.group_servers(group)
     }
 
     /// The servers that should be members of the group.
@@ -79,6 +79,6 @@ impl Placer {
             }
             Some(GroupPlacement::Ring { .. }) | None => false,
         };
-        self.assignments.elsewhere().filter(is_placed).chain(self.assignments.of_server(server)).collect()
+        self.assignments.elsewhere().filter(is_placed).chain(self.assignments.server_groups(server)).collect()
     }
 }

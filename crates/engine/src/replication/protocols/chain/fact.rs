@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::replication::{Describe, FileNames, Importance, Topic, counted, in_group, of_group};
+use crate::replication::{Describe, FileNames, Importance, Topic, counted, group_suffix, in_group};
 use crate::sim::{FileId, GroupId, ServerId};
 
 /// An event that only a chain reports. Events common to all protocols are notes.
@@ -57,9 +57,12 @@ impl Describe for Fact {
                 let order: Vec<String> = servers.iter().map(ToString::to_string).collect();
                 match order.as_slice() {
                     [only] => {
-                        format!("The chain{} has one server left, so {only} is both head and tail.", of_group(group))
+                        format!(
+                            "The chain{} has one server left, so {only} is both head and tail.",
+                            group_suffix(group)
+                        )
                     }
-                    order => format!("The chain{} is {}.", of_group(group), order.join(" → ")),
+                    order => format!("The chain{} is {}.", group_suffix(group), order.join(" → ")),
                 }
             }
             Self::UpdateWaits { file, in_flight } => {

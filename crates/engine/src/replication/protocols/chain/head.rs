@@ -238,7 +238,7 @@ impl Chain {
             return true;
         }
         let position = Position { epoch: self.epoch, index: previous.index + 1 };
-        let update = Arc::new(Update::of(self.store.files().get(&file), position, file, change, write));
+        let update = Arc::new(Update::new(self.store.files().get(&file), position, file, change, write));
         let end_index = update.position.index;
         out.note(Note::Logged((*update).clone()));
         self.clients.insert(end_index, client);

@@ -254,7 +254,7 @@ impl Protocol for Chain {
     }
 
     fn patience(settings: &Settings) -> Span {
-        Self::patience_at(settings, Timing::of_heartbeats(ControlPolicy::default().heartbeat_every))
+        Self::patience_at(settings, Timing::from_heartbeats(ControlPolicy::default().heartbeat_every))
     }
 
     fn patience_at(_: &Settings, timing: Timing) -> Span {
@@ -271,7 +271,7 @@ impl Protocol for Chain {
             out.set_timer(every, Scrub);
         }
         Self {
-            timing: Timing::of_heartbeats(identity.control.heartbeat_every),
+            timing: Timing::from_heartbeats(identity.control.heartbeat_every),
             identity,
             epoch: disk.epoch,
             membership: Arc::default(),

@@ -68,7 +68,6 @@ impl From<SiteTopology> for Value {
 /// The settings of all multi-primary groups of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the table below documents each field, for the schema too")]
-#[non_exhaustive]
 pub struct Settings {
     pub resolution: Resolution,
     pub topology: SiteTopology,

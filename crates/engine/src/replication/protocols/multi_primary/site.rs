@@ -196,7 +196,7 @@ impl MultiPrimary {
 /// What a client that has read an update sends with its next write.
 fn client_vector(update: &SiteUpdate) -> VersionVector {
     match update.client {
-        NodeId::Client(client) => VersionVector::of(client, update.version),
+        NodeId::Client(client) => VersionVector::new(client, update.version),
         NodeId::Server(_) | NodeId::Coordinator(_) => VersionVector::default(),
     }
 }

@@ -176,7 +176,7 @@ impl Protocol for OneCopy {
                 out.answer(client, operation, Answer::Corrupt);
             }
             Request::Change { file, change, write } => {
-                let update = Update::of(self.files.get(&file), Position::default(), file, change, write);
+                let update = Update::new(self.files.get(&file), Position::default(), file, change, write);
                 self.files.insert(file, update.copy());
                 remember(&mut self.recent, &update);
                 out.note(Note::Logged(update.clone()));

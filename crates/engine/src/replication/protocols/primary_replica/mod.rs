@@ -236,7 +236,7 @@ impl Protocol for PrimaryReplica {
             out.set_timer(every, Timer::Scrub);
         }
         Self {
-            timing: Timing::of_heartbeats(identity.control.heartbeat_every),
+            timing: Timing::from_heartbeats(identity.control.heartbeat_every),
             has_timeout_timer: false,
             identity,
             epoch: disk.epoch,

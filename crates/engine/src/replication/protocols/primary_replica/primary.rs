@@ -252,7 +252,7 @@ impl PrimaryReplica {
         }
         let Some(leadership) = &mut self.leadership else { return false };
         let position = Position { epoch: self.epoch, index: self.store.last().index + 1 };
-        let update = Arc::new(Update::of(self.store.files().get(&file), position, file, change, write));
+        let update = Arc::new(Update::new(self.store.files().get(&file), position, file, change, write));
         leadership.in_flight.push_back(InFlight { client, update: Arc::clone(&update), logged: now, options });
         if self.identity.control.visible_before_ack {
             self.visible.insert(file, update.copy());

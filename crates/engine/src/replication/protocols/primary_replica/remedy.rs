@@ -36,7 +36,7 @@ pub enum SettingRemedy {
 
 impl SettingRemedy {
     /// The safer settings for a cluster of `server_count` servers, cheapest first.
-    pub(super) fn of(settings: &Settings, server_count: usize) -> Vec<Self> {
+    pub(super) fn candidates(settings: &Settings, server_count: usize) -> Vec<Self> {
         let replicas = server_count.saturating_sub(1);
         let mut found = Vec::new();
         let mut offer = |is_useful: bool, remedy: Self| {

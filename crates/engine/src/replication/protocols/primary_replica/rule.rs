@@ -146,7 +146,7 @@ impl crate::replication::Settings for Settings {
     }
 
     fn remedies(self, server_count: usize) -> Vec<SettingRemedy> {
-        SettingRemedy::of(&self, server_count)
+        SettingRemedy::candidates(&self, server_count)
     }
 }
 

@@ -173,7 +173,7 @@ impl Quorum {
             size: size.map(|size| match size {
                 // A ring with too few servers must not lower it.
                 QuorumSize::Count(count) => count,
-                QuorumSize::Majority | QuorumSize::All => size.of(self.members.len()),
+                QuorumSize::Majority | QuorumSize::All => size.server_count(self.members.len()),
             }),
             value: Arc::new(value.unwrap_or_default()),
             silent: self.members.clone(),

@@ -60,7 +60,7 @@ impl Raft {
             Seen::InLog(update) => Arc::clone(update),
             Seen::Never if self.refuse_edit_if_corrupt((client, operation), file, &change, out) => return,
             Seen::Never => {
-                let update = Update::of(self.log.files().get(&file), self.next_position(), file, change, write);
+                let update = Update::new(self.log.files().get(&file), self.next_position(), file, change, write);
                 out.note(Note::Logged(update.clone()));
                 let update = Arc::new(update);
                 self.propose(Operation::Update(Arc::clone(&update)), out);

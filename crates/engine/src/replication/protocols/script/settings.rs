@@ -70,7 +70,6 @@ impl From<Source> for Value {
 
 /// The settings of a protocol in JavaScript.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Settings {
     /// The code.
     pub source: Source,

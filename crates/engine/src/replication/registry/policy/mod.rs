@@ -113,7 +113,7 @@ macro_rules! policies {
 
         impl OwnChange {
             /// The change to a protocol's setting, or `Err` if it changes failure handling.
-            fn of(change: PolicyChange) -> Result<Self, ControlChange> {
+            fn from_change(change: PolicyChange) -> Result<Self, ControlChange> {
                 match change {
                     PolicyChange::Control(change) => Err(change),
                     $($(#[$on])* PolicyChange::$name(change) => Ok(Self::$name(change))),+
@@ -269,7 +269,6 @@ impl Policy {
     }
 
     /// The change that makes writes wait for every in-sync replica, or for none.
-    #[doc(hidden)]
     #[must_use]
     pub fn ack_change(waits: bool) -> PolicyChange {
         let acks = if waits { Acks::All } else { Acks::None };

@@ -30,7 +30,7 @@ pub(super) enum Recorded {
 
 impl From<PolicyChange> for Recorded {
     fn from(change: PolicyChange) -> Self {
-        match OwnChange::of(change) {
+        match OwnChange::from_change(change) {
             Err(change) => match change {
                 ControlChange::Failover(failover) => Self::Failover(failover),
                 ControlChange::Checksums(checksums) => Self::Checksums(checksums),

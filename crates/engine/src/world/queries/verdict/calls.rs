@@ -216,7 +216,7 @@ impl CallTrial {
             if self.answered.is_empty() {
                 return has_tried_all.then(|| Phase::Ended(self.first_failure.take()));
             }
-            return Some(Phase::Ended(self.first_failure.take().map(of_some_calls)));
+            return Some(Phase::Ended(self.first_failure.take().map(partial_trouble)));
         }
         if self.sent < self.round {
             return None;
@@ -310,7 +310,7 @@ impl CallTrial {
                         let cause = format!("calls arrive in bursts, and overflow the queue on {server}");
                         ServiceTrouble::overloaded(cause, self.capacity(world))
                     }
-                    _ => of_some_calls(trouble),
+                    _ => partial_trouble(trouble),
                 };
                 self.phase = Phase::Ended(Some(trouble));
             }
@@ -334,7 +334,7 @@ impl CallTrial {
     }
 }
 
-fn of_some_calls(mut trouble: ServiceTrouble) -> ServiceTrouble {
+fn partial_trouble(mut trouble: ServiceTrouble) -> ServiceTrouble {
     trouble.cause.insert_str(0, "some calls fail, because ");
     trouble
 }

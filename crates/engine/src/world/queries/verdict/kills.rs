@@ -54,7 +54,7 @@ impl<'a> KillTrials<'a> {
         Self { world, troubles: BTreeMap::new() }
     }
 
-    pub fn of_service(&mut self, service: &ServiceDescription) -> TriedKills {
+    pub fn tried_kills(&mut self, service: &ServiceDescription) -> TriedKills {
         let all = self.world.servers_of_service(&service.name);
         let mut servers = Vec::new();
         for alike in self.world.by_role(service, &all) {

@@ -40,7 +40,6 @@ impl World {
     }
 
     /// What is still wrong with a service once a failover has had its time, before any instance is replaced.
-    #[doc(hidden)]
     #[must_use]
     pub fn lasting_service_trouble(&self, name: &str) -> Option<ServiceTrouble> {
         self.describe_service(name)?;
@@ -50,7 +49,6 @@ impl World {
     }
 
     /// Whether a service is so new that none of its instances has learned its role.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_service_starting(&self, name: &str) -> bool {
         let cluster = &self.cluster;
@@ -62,7 +60,6 @@ impl World {
     }
 
     /// The troubles that one client has with the services of a cluster that has settled, by their names.
-    #[doc(hidden)]
     #[must_use]
     pub fn settled_service_troubles(&self, client: ClientId) -> BTreeMap<String, ServiceTrouble> {
         if self.service_names().next().is_none() {
@@ -125,7 +122,7 @@ impl World {
         let advice = plan.advice().next().cloned();
         let mut single_points = Vec::new();
         if trouble.verdict == ServiceVerdict::Overloaded {
-            single_points = kills.of_service(service).single_points;
+            single_points = kills.tried_kills(service).single_points;
             single_points.retain(|point| point.trouble.verdict == ServiceVerdict::Down);
         }
         let mut sentences = self.trouble_sentences(service, trouble, left_alone.troubles.get(&service.name), &plan);
@@ -141,7 +138,7 @@ impl World {
     }
 
     fn working_row(&self, service: &ServiceDescription, kills: &mut KillTrials<'_>) -> ServiceRow {
-        let tried = kills.of_service(service);
+        let tried = kills.tried_kills(service);
         let is_at_risk = tried.has_fatal_kill();
         let verdict = if is_at_risk { ServiceVerdict::AtRisk } else { ServiceVerdict::Up };
         let advice = if is_at_risk { self.redundancy_plan(service) } else { Vec::new() };

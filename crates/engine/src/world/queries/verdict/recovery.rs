@@ -185,7 +185,7 @@ impl World {
             steps.push(advice);
         }
         let changed = world.describe_service(&service.name).expect("no step removes the service");
-        if steps.is_empty() || KillTrials::new(&world).of_service(&changed).has_fatal_kill() {
+        if steps.is_empty() || KillTrials::new(&world).tried_kills(&changed).has_fatal_kill() {
             return Vec::new();
         }
         steps

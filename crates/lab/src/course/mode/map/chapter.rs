@@ -138,7 +138,7 @@ fn test_id(entry: &Entry) -> String {
 
 pub(super) fn status_of(entry: &Entry, state: &CourseState) -> Status {
     let standing = state.standing(&entry.id);
-    let mut status = Status::of(&standing, entry.kind);
+    let mut status = Status::new(&standing, entry.kind);
     if status::has_new_chance(&standing, state.outline.revision(&entry.id)) {
         status.word += "; changed since, so try it again";
     }

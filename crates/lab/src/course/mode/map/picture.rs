@@ -48,7 +48,7 @@ pub(super) async fn load(source: &Source, lessons: &[String], report: impl Fn(Pi
 
 /// Goes back to the lesson's start if its picture would repeat the `previous` one, which it then replaces.
 fn distinct_moment(lesson: &Exercise, plan: &LessonPlan, previous: &mut Option<Picture>) -> Span {
-    let picture = |at| Picture::of(&lesson.scenario, ShownMoment::At(at));
+    let picture = |at| Picture::new(&lesson.scenario, ShownMoment::At(at));
     let preferred = opening_moment(plan);
     let first_choice = picture(preferred);
     if first_choice == *previous {
@@ -93,7 +93,7 @@ mod tests {
             let neighbour = previous.clone();
             let at = distinct_moment(&lesson, &plan, &mut previous);
             assert!(at < plan.pauses[1].at, "{}", lesson.id);
-            let picture = Picture::of(&lesson.scenario, ShownMoment::At(at));
+            let picture = Picture::new(&lesson.scenario, ShownMoment::At(at));
             assert!(picture.is_some(), "{}", lesson.id);
             if picture == neighbour {
                 repeated.push(lesson.id);

@@ -187,7 +187,7 @@ fn the_cluster_of_an_example_meets_a_script_and_counts_the_faults_that_it_cannot
     let against = |script: &str, cluster: &str| {
         let mut lab = Lab::with_scenario(script);
         lab.send(Act::Compare(Move::Open));
-        let cluster = Cluster::of(String::new(), Scenario::by_slug(cluster).unwrap());
+        let cluster = Cluster::new(String::new(), Scenario::by_slug(cluster).unwrap());
         lab.send(Act::Compare(Move::Pick(Side::B, Pick::Cluster(cluster))));
         lab
     };

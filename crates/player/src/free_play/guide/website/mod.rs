@@ -199,7 +199,7 @@ fn retry(text: &str, label: &str, design: Design, trigger: Option<Trigger>) -> A
 
 impl Website<'_> {
     fn fact(&self) -> ServiceFact {
-        ServiceFact::of(self.service, self.verdict, self.situation.session)
+        ServiceFact::new(self.service, self.verdict, self.situation.session)
     }
 
     /// Whether the cluster has a design, or is about to.

@@ -17,7 +17,7 @@ use replicarium_table::view::ControlScope;
 use replicarium_table::website::{MANY, SERVERS};
 
 use super::experiment::OBSERVATION;
-use super::scene::{of_servers, staying};
+use super::scene::{servers_command, staying};
 use super::{GuideFrame, Memory, PUZZLE, set_up};
 
 /// What the kill of one server does in a copy of the run.
@@ -83,7 +83,7 @@ pub(super) fn moment(has_passed: bool, situation: &Situation<'_>, memory: &mut M
     let fact = if verdict.serves_all() {
         ServiceFact::Guide(GuideFact::Goal)
     } else {
-        ServiceFact::of(service, verdict, situation.session)
+        ServiceFact::new(service, verdict, situation.session)
     };
     let offer = Offer { label: "Kill each server".to_owned(), step: Step::KillEach };
     let advice = Advice { offer: Some(offer), ..hint(memory.hints, service, verdict, situation) };
@@ -104,7 +104,7 @@ fn restore_rules(service: &Service, situation: &Situation<'_>) -> Option<Advice>
             Command::RemoveServer { server: extra.id },
         ));
     }
-    if let Some(command) = of_servers(situation) {
+    if let Some(command) = servers_command(situation) {
         let label = match command {
             Command::Restart { server } => format!("Restart {server}"),
             Command::Resume { server } => format!("Resume {server}"),

@@ -32,8 +32,8 @@ pub(super) const REPLICATION: Span = Span::from_millis(200);
 /// Asks a question about a run that is not the one on the screen.
 pub(super) fn inspect<T>(session: &Session, question: impl FnOnce(&Situation<'_>) -> T) -> T {
     let view = view_without_traffic(session);
-    let grid = Grid::of(session, &view);
-    question(&Situation::of(session, &view, &grid, false))
+    let grid = Grid::new(session, &view);
+    question(&Situation::new(session, &view, &grid, false))
 }
 
 pub(crate) fn play(session: &mut Session, Scene { design, trigger, .. }: Scene) -> Result<(), String> {
@@ -111,15 +111,15 @@ pub(super) fn fits(design: Design, situation: &Situation<'_>) -> bool {
 
 /// The next command towards a design.
 pub(super) fn correction(design: Design, situation: &Situation<'_>) -> Option<Command> {
-    if let Some(command) = of_servers(situation).or_else(|| of_rules(design, situation)) {
+    if let Some(command) = servers_command(situation).or_else(|| rules_command(design, situation)) {
         return Some(command);
     }
     let Some(row) = sample::row(situation) else { return sample::create(situation).meant };
     let Some(service) = situation.grid.shown_service() else { return situation.grid.new_website() };
-    of_file(design, row, situation).or_else(|| of_service(design, service, row))
+    file_command(design, row, situation).or_else(|| service_command(design, service, row))
 }
 
-pub(super) fn of_servers(situation: &Situation<'_>) -> Option<Command> {
+pub(super) fn servers_command(situation: &Situation<'_>) -> Option<Command> {
     if !situation.grid.cut_lanes.is_empty() || staying(situation).any(|column| column.state == ServerState::CutOff) {
         return Some(Command::HealAll);
     }
@@ -130,7 +130,7 @@ pub(super) fn of_servers(situation: &Situation<'_>) -> Option<Command> {
     if staying(situation).count() < SERVERS && can_add { Some(ADD_SERVER) } else { None }
 }
 
-fn of_rules(design: Design, situation: &Situation<'_>) -> Option<Command> {
+fn rules_command(design: Design, situation: &Situation<'_>) -> Option<Command> {
     let rules = situation.grid.write_rules.as_ref()?;
     let slow_repair =
         Command::SetPolicy { changes: vec![PolicyChange::Control(ControlChange::RepairAfter(REPAIR_AFTER))] };
@@ -149,7 +149,7 @@ fn of_rules(design: Design, situation: &Situation<'_>) -> Option<Command> {
     rules.changed.iter().map(|rule| rule.reset.clone()).find(|reset| !is_of_repair(reset))
 }
 
-fn of_file(design: Design, row: &FileRow, situation: &Situation<'_>) -> Option<Command> {
+fn file_command(design: Design, row: &FileRow, situation: &Situation<'_>) -> Option<Command> {
     if row.primary.is_none()
         && let Some(advice) = situation.session.advice(row.file)
     {
@@ -162,7 +162,7 @@ fn of_file(design: Design, row: &FileRow, situation: &Situation<'_>) -> Option<C
     Some(Command::SetCopies { file: row.name.clone(), copies, server: None })
 }
 
-fn of_service(design: Design, service: &Service, row: &FileRow) -> Option<Command> {
+fn service_command(design: Design, service: &Service, row: &FileRow) -> Option<Command> {
     if service.reads.as_ref() != Some(&row.name) {
         return Some(service.with_option(ServiceOption::Reads(Some(row.name.clone()))));
     }

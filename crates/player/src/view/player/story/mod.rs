@@ -56,7 +56,7 @@ part!(pub(crate) STAGE: StagePart in stage = with_styles(StagePart {
     paint: |stage, run| stage.paint(run.scene(), run.view(), run.traffic()),
     drop_message,
 }));
-part!(pub(super) TABLES: MakeTable in tables = |run| Overview::of_story(run).table);
+part!(pub(super) TABLES: MakeTable in tables = |run| Overview::for_story(run).table);
 part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
 
 fn drop_message(stage: &Stage, run: &Run, click: Option<Point>) -> Option<Action> {
@@ -131,8 +131,8 @@ fn draw_stage(screen: &Screen<'_>, run: &Run, stage: &Stage, buttons: &[Button],
         let stop = stop_action(buttons)?;
         let status = run.scene().cards.iter().find(|card| card.id == server)?.status;
         let (label, action) = match stop(server) {
-            Action::Disconnect(_) if status == ServerStatus::Up => Action::of_site_button(server, run.view()),
-            stop => Action::of_button(server, status, stop),
+            Action::Disconnect(_) if status == ServerStatus::Up => Action::site_button(server, run.view()),
+            stop => Action::server_button(server, status, stop),
         };
         Some((label, act.reform(move |_| action.clone())))
     };

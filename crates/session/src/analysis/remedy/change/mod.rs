@@ -102,7 +102,7 @@ impl RemedyChange {
         }
         found.extend([
             Self::OneMoreServer,
-            Self::AckLevel(ack_level::of_protocol(policy)),
+            Self::AckLevel(ack_level::default_ack_level(policy)),
             Self::ArchiveLog,
             Self::OffSiteBackups,
         ]);

@@ -141,7 +141,7 @@ impl WriteOutage {
     }
 
     /// The outage of a client that waits from `start` to `end`, given the times of the operator's repairs.
-    pub(super) fn of(start: Time, end: Option<Time>, repairs: &[(Time, Self)]) -> Self {
+    pub(super) fn new(start: Time, end: Option<Time>, repairs: &[(Time, Self)]) -> Self {
         let Some(end) = end else { return Self::Indefinite };
         let awaited = repairs.iter().filter(|(at, _)| start < *at && *at <= end).map(|(_, outage)| *outage).max();
         let length = end.since(start);

@@ -71,7 +71,7 @@ pub(super) fn outage(trial: &Trial, is_measured: bool) -> (WriteOutage, Vec<usiz
     let mut next_ack: Option<(Time, usize)> = None;
     for write in trial.writes.iter().rev() {
         next_ack = next_ack.into_iter().chain(write.acknowledged.map(|at| (at, write.action))).min();
-        let outage = WriteOutage::of(write.started, next_ack.map(|(at, _)| at), &repairs);
+        let outage = WriteOutage::new(write.started, next_ack.map(|(at, _)| at), &repairs);
         if (is_measured || outage == WriteOutage::Indefinite) && outage >= worst.0 && outage != WriteOutage::NotFound {
             let end = next_ack.map_or(last_failed.unwrap_or(write).action, |(_, action)| action);
             worst = (outage, vec![write.action, end]);

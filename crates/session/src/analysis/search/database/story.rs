@@ -74,7 +74,7 @@ pub(super) fn scenario(
     };
     let is_delayed = |operation| {
         let write = trial.writes.iter().find(|write| write.sent.is_some_and(|(sent, _)| sent == operation));
-        write.is_some_and(|write| WriteOutage::of(write.started, write.acknowledged, &[]) != WriteOutage::NotFound)
+        write.is_some_and(|write| WriteOutage::new(write.started, write.acknowledged, &[]) != WriteOutage::NotFound)
     };
     let mut answered = Vec::new();
     for event in session.events().skip(deployment.session.events().len()) {
@@ -134,7 +134,7 @@ pub(super) fn scenario(
     let tables =
         story::marked_tables(session, &steps, (session.now(), &conclusion(deployment, trial, &names)), str::to_owned);
     let head = format!("title = {}\n", toml_string(title));
-    script::of_run(session, session.now().since(session.start()), &head, &tables)
+    script::run_scenario(session, session.now().since(session.start()), &head, &tables)
         .map_err(|error| DatabaseError(error.to_string()))
 }
 

@@ -10,7 +10,7 @@ use crate::analysis::experiment::moment::WritePhase;
 pub fn server_of(kind: &EventKind, group: GroupId) -> Option<ServerId> {
     match kind {
         EventKind::Protocol { server, fact, .. } if fact.importance() != Importance::Routine => Some(*server),
-        _ => WritePhase::of(kind, group)?.1,
+        _ => WritePhase::new(kind, group)?.1,
     }
 }
 

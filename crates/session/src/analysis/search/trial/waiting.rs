@@ -81,7 +81,7 @@ impl ScheduleRun {
             }
             let step = if wait == ScheduledWait::Step { steps::server_of(kind, target.group) } else { None };
             roles.subject = step.or(roles.subject);
-            let Some((moment, server)) = WritePhase::of(kind, target.group) else { return step.is_some() };
+            let Some((moment, server)) = WritePhase::new(kind, target.group) else { return step.is_some() };
             if moment == WritePhase::NewLeader {
                 roles.on_new_leader(server);
             }

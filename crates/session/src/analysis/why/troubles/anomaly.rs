@@ -35,7 +35,7 @@ pub(crate) struct Anomaly {
 }
 
 impl Anomaly {
-    pub fn of(session: &Session, name: &str) -> Option<Self> {
+    pub fn new(session: &Session, name: &str) -> Option<Self> {
         let judged = session.consistency();
         let Verdict::No(blame) = &judged.report.keys.iter().find(|key| key.key == name)?.verdict else { return None };
         let core = blame.core.iter().map(|index| &judged.history.operations()[*index]);

@@ -24,7 +24,7 @@ pub(crate) struct BadCopy {
 
 impl BadCopy {
     /// The first copy that is corrupt, or else diverged, or else stale.
-    pub fn of(row: &LedgerRow) -> Option<Self> {
+    pub fn from_row(row: &LedgerRow) -> Option<Self> {
         let first = |health| row.copies.iter().find(|(_, found)| *found == health);
         [CopyHealth::Corrupt, CopyHealth::Diverged, CopyHealth::Stale]
             .into_iter()
@@ -118,8 +118,11 @@ fn explain(
         return Some(say![copy, " is corrupt.", unchecked]);
     }
     // Of several concurrent writes, the server lacks at least one.
-    let traces =
-        session.world.frontier(file).iter().filter_map(|write| Trace::of(session, events, file, write.write.operation));
+    let traces = session
+        .world
+        .frontier(file)
+        .iter()
+        .filter_map(|write| Trace::new(session, events, file, write.write.operation));
     let trace = traces.min_by_key(|trace| trace.holders.contains_key(&server))?;
     steps.list_all(trace.done);
     if session.world.is_up(server) && session.view().servers.iter().any(|one| one.id == server && one.disk.full) {
@@ -151,7 +154,7 @@ fn explain_read(steps: &mut Steps<'_>, session: &Session, read: &Ending) -> Opti
     let done = events.before(read.started.id).about(Subject::Version(file, missed)).rfind(is_acknowledgement)?;
     let EventKind::OperationDone { operation: write, .. } = done.kind else { return None };
     steps.list(done.id);
-    let trace = Trace::of(session, events, file, write)?;
+    let trace = Trace::new(session, events, file, write)?;
     let why = match (quorum_of(events, write), quorum_of(events, read.operation)) {
         (Some((written, writers)), Some((asked, _))) if !writers.iter().any(|server| sources.contains(server)) => {
             steps.list_all([written, asked]);

@@ -23,7 +23,7 @@ pub(crate) struct Doubling {
 }
 
 impl Doubling {
-    pub fn of(session: &Session, row: &LedgerRow) -> Option<Self> {
+    pub fn new(session: &Session, row: &LedgerRow) -> Option<Self> {
         Self::holds(session, row).then(|| Self { is_readable: is_readable(row) })
     }
 

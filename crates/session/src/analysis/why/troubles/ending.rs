@@ -19,7 +19,7 @@ pub(crate) struct Ending {
 }
 
 impl Ending {
-    pub fn of(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
+    pub fn new(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
         let of_it = || session.events().about(Subject::Operation(operation));
         let started = of_it().next().ok_or(WhyError::NoSuchOperation(operation))?;
         let EventKind::OperationStarted { file, .. } = started.kind else {

@@ -59,7 +59,7 @@ impl Kind for Failed {
 
     fn is_cured(&self, run: &Session, row: &LedgerRow) -> bool {
         is_readable(row)
-            && last_ending(run, row.file).is_some_and(|last| Ending::of(run, last).is_err())
+            && last_ending(run, row.file).is_some_and(|last| Ending::new(run, last).is_err())
             && Self::overdue(run, row).is_none()
     }
 

@@ -115,7 +115,7 @@ fn ends_with_deletion(session: &Session, row: &LedgerRow) -> bool {
 fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: &Attribution) -> Option<Statement> {
     let lost = session.loss_to_explain(file)?;
     let name = Statement::quote(session.file_name(file));
-    let trace = Trace::of(session, session.events(), file, lost.operation)?;
+    let trace = Trace::new(session, session.events(), file, lost.operation)?;
     let headline = if lost.deletes {
         say!["The deletion of ", name, " was undone. "]
     } else {
@@ -177,7 +177,7 @@ fn explain_unacknowledged(
         EventKind::UpdateLogged { operation, .. } => Some(operation),
         _ => None,
     })?;
-    let trace = Trace::of(session, events, file, operation)?;
+    let trace = Trace::new(session, events, file, operation)?;
     let is_end = |event: &Event| {
         matches!(
             event.kind,
@@ -273,7 +273,7 @@ enum Cause {
 }
 
 impl Cause {
-    fn of(event: &EventKind) -> Self {
+    fn from_event(event: &EventKind) -> Self {
         match event {
             EventKind::ServerKilled { .. } | EventKind::DiskWiped { .. } => Self::Disk,
             EventKind::ServerRemoved { .. } => Self::Removal,
@@ -319,7 +319,7 @@ fn list_end(steps: &mut Steps<'_>, session: &Session, trace: &Trace, attribution
     steps.list_all(losses.iter().rev().map(|(_, event)| *event).take(LISTED_LIMIT));
     let mut by_cause: BTreeMap<Cause, Vec<(ServerId, EventId)>> = BTreeMap::new();
     for (server, event) in losses {
-        by_cause.entry(Cause::of(&events.find(event)?.kind)).or_default().push((server, event));
+        by_cause.entry(Cause::from_event(&events.find(event)?.kind)).or_default().push((server, event));
     }
     let mut clauses: Vec<(EventId, Statement)> = by_cause
         .into_iter()
@@ -384,7 +384,7 @@ fn list_survivors(steps: &mut Steps<'_>, session: &Session, deletion: &Trace, re
         EventKind::UpdateLogged { operation, .. } => Some(operation),
         _ => None,
     })?;
-    let holders = Trace::of(session, events.up_to(forgotten), file, write)?.holders.into_keys();
+    let holders = Trace::new(session, events.up_to(forgotten), file, write)?.holders.into_keys();
     let missed = |server: &ServerId| !deletion.taken.contains_key(server) && !deletion.holders.contains_key(server);
     let servers: Vec<ServerId> = holders.filter(missed).collect();
     let is_theirs =

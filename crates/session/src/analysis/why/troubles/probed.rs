@@ -32,18 +32,18 @@ enum Harm {
 }
 
 impl Probed {
-    pub fn of(session: &Session, name: &str) -> Option<Self> {
+    pub fn new(session: &Session, name: &str) -> Option<Self> {
         let mut run = probe::silenced(session);
         let read = probe::read(name);
         let file = name.to_owned();
         let content = Content::new(b"0");
         let write = FileRequest::Write { file, content, placement: Placement::EveryServer };
         let clients = probe::clients(&run);
-        Self::joined(clients.iter().filter_map(|client| Self::of_request(&mut run, *client, &read)))
+        Self::joined(clients.iter().filter_map(|client| Self::request_harm(&mut run, *client, &read)))
             .or_else(|| Self::wrong_result(session, &run, name))
             // Each write gets a copy of its own, or it could conflict with the one before.
             .or_else(|| {
-                Self::joined(clients.iter().filter_map(|client| Self::of_request(&mut run.clone(), *client, &write)))
+                Self::joined(clients.iter().filter_map(|client| Self::request_harm(&mut run.clone(), *client, &write)))
             })
     }
 
@@ -54,7 +54,7 @@ impl Probed {
         Some(Self { harm, sentence, blamed: Vec::new() })
     }
 
-    fn of_request(run: &mut Session, client: ClientId, request: &FileRequest) -> Option<(Harm, String)> {
+    fn request_harm(run: &mut Session, client: ClientId, request: &FileRequest) -> Option<(Harm, String)> {
         let result = probe::by_client(run, client, request)?;
         let name = request.file();
         let world = &run.world;
@@ -98,11 +98,11 @@ impl Kind for Probed {
     }
 
     fn is_in(&self, run: &Session, name: &str) -> Option<bool> {
-        Some(Self::of(run, name).is_some_and(|found| found.harm == self.harm))
+        Some(Self::new(run, name).is_some_and(|found| found.harm == self.harm))
     }
 
     fn is_cured(&self, run: &Session, row: &LedgerRow) -> bool {
-        is_readable(row) && Self::of(run, &row.name).is_none()
+        is_readable(row) && Self::new(run, &row.name).is_none()
     }
 
     fn explain(&self, steps: &mut Steps<'_>, session: &Session, name: &str, _: &Attribution) -> Option<Statement> {

@@ -33,7 +33,7 @@ pub(crate) struct Unserved {
 }
 
 impl Unserved {
-    pub fn of(session: &Session, name: &str) -> Option<Self> {
+    pub fn new(session: &Session, name: &str) -> Option<Self> {
         let trouble = session.world.service_trouble(name)?;
         Some(Self { trouble, is_lasting: session.world.lasting_service_trouble(name).is_some() })
     }

@@ -94,7 +94,7 @@ fn service_of<'n>(name: &'n str, service: Item<'n>, root: Item<'n>) -> Container
 
 /// `volumes` are the file's named volumes.
 fn mount<'n>(item: Item<'n>, volumes: Item<'n>) -> Mount<'n> {
-    let MountPaths { source, target } = MountPaths::of(item);
+    let MountPaths { source, target } = MountPaths::from_item(item);
     let definition = volumes.members().find(|(name, _)| *name == source).map(|(_, definition)| definition);
     let options = definition.and_then(|definition| definition.find("driver_opts"));
     let kind = options.map_or(item.get("type"), |options| options.get("type")).text();

@@ -10,7 +10,7 @@ pub(super) fn rule(path: &[&str]) -> Rule {
     match path {
         ["services", _, "command" | "entrypoint"] | ["services", _, "environment", _] => Rule::Replace,
         ["services", _, "environment"] => Rule::Variables,
-        ["services", _, "volumes" | "configs"] => Rule::Append(|item| MountPaths::of(item).target),
+        ["services", _, "volumes" | "configs"] => Rule::Append(|item| MountPaths::from_item(item).target),
         ["services", _, "tmpfs" | "env_file" | "ports"] => Rule::Append(whole_text),
         _ => Rule::MergeUnlessNull,
     }
@@ -27,7 +27,7 @@ pub(super) struct MountPaths<'n> {
 }
 
 impl<'n> MountPaths<'n> {
-    pub fn of(item: Item<'n>) -> Self {
+    pub fn from_item(item: Item<'n>) -> Self {
         let text = item.text();
         // The target is the last absolute path, since a source can have colons of its own.
         let paths = match text.rfind(":/") {
