@@ -30,7 +30,7 @@ jobs:
   test:
     name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    # With --full, the job `site` takes about an hour and a half on two cores, and the npm package comes on top.
+    # docs/reference/performance.md has the time of --full, and the npm package comes on top.
     timeout-minutes: 240
     strategy:
       fail-fast: false
