@@ -21,7 +21,7 @@ pub struct Draft {
     pub attempt: String,
     /// The seed of the variant.
     pub seed: u64,
-    /// The revision of the exercise; fa610d4f didn't store it.
+    /// The revision of the exercise. The earliest progress of version 1 lacks it.
     pub revision: Option<u32>,
     /// The answers that are selected but not locked in.
     pub picked: BTreeMap<String, String>,

@@ -129,7 +129,7 @@ pub(crate) struct Draft {
     /// Whether readers see the table, if the author has chosen.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) is_table: Option<bool>,
-    /// The IDs that its scenario had whenever it was saved. Releases up to 3faa378b neither write nor keep them.
+    /// The IDs that its scenario had whenever it was saved. Older drafts lack them, and older pages drop them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) scenario_ids: Vec<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

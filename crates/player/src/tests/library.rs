@@ -40,7 +40,7 @@ pub(super) fn captions(library: &Library, session: &Session, identity: &Identity
     steps.filter(|step| step.problem(&run).is_none()).map(|step| step.text).collect()
 }
 
-/// The text of a draft as releases up to 3faa378b wrote it.
+/// The text of a draft in the format without `scenario_ids`.
 fn released_draft(session: &Session, texts: &[&str]) -> String {
     let mut draft = Draft::from_scenario(session.scenario());
     for text in texts {

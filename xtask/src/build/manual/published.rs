@@ -102,7 +102,7 @@ mod tests {
     #[test]
     fn the_page_on_upgrading_gets_the_changelog_with_links_into_the_manual() {
         let page = published("reference/upgrading.md", Audience::Students);
-        assert!(page.contains("\n## Find your release\n") && page.contains("](#f00cbcb)"));
-        assert!(page.contains("](../protocols/backups.md#failures)") && !page.contains("](docs/"));
+        assert!(page.contains("\n## 0.1.1\n"));
+        assert!(page.contains("](../teaching/grading.md#revisions)") && !page.contains("](docs/"));
     }
 }
