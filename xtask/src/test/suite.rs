@@ -53,8 +53,6 @@ pub enum Suite {
     Webkit,
     /// `cargo xtask serve` as a newcomer uses it (--ci).
     Serve,
-    /// `trunk build` and `trunk serve` (--ci).
-    Trunk,
     /// The npm package, installed (--ci).
     Npm,
     /// The optimized front page with its parts and their sizes, and the split lab (--ci).
@@ -63,6 +61,8 @@ pub enum Suite {
     Downloads,
     /// The figure in React, Vite and reveal.js (--full).
     Frameworks,
+    /// `trunk build` and `trunk serve` (--full).
+    Trunk,
     /// `wasm-pack test`, in Node and in Chrome (--full).
     WasmPack,
     /// `cargo package`, and `cargo install` of a copy of the sources (--full).
@@ -112,10 +112,9 @@ impl Suite {
             | Self::Site
             | Self::Webkit
             | Self::Serve
-            | Self::Trunk
             | Self::Npm
             | Self::Smoke => Level::Ci,
-            Self::Downloads | Self::Frameworks | Self::WasmPack | Self::Install => Level::Full,
+            Self::Downloads | Self::Frameworks | Self::Trunk | Self::WasmPack | Self::Install => Level::Full,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
         }
     }
