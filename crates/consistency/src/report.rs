@@ -5,6 +5,7 @@ use crate::wording::{count, shown};
 
 /// A consistency guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Level {
     /// Every operation appears to take effect at one instant between its invocation and its response.

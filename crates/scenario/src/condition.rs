@@ -7,7 +7,7 @@ use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
 use replicarium_engine::world::{OperationKind, ServerStatus};
 
 /// What can be counted, from the beginning of the world.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Counted {
     /// Operations that succeeded.
     Done,
@@ -74,7 +74,7 @@ pub enum Counted {
 }
 
 /// A time that describes a restore.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum RecoveryMeasure {
     /// From the command until every file was back.
     Time,
@@ -94,7 +94,7 @@ impl RecoveryMeasure {
 }
 
 /// Something that should hold at a time or at the end of a scenario.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Expectation {
     /// When it is checked, measured from the start of the scenario.
     pub at: Span,
@@ -105,7 +105,7 @@ pub struct Expectation {
 }
 
 /// A condition on the state or the history of a run.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Condition {
     /// A file, or every file, has this verdict.
     Verdict {

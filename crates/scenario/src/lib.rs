@@ -79,7 +79,10 @@ pub mod embedding {
 pub const SCENARIO_VERSION: u32 = 2;
 
 /// A scenario: a run's initial state, its planned commands, and its expected outcome.
-#[derive(Clone, Debug, PartialEq, Eq)]
+///
+/// Serde stores it as data, which runs without the parser. That form is for one release, and needs a self-describing
+/// format. A scenario with a `[system]` can only be stored as its text.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Scenario {
     /// Its short name in links and on the command line: the file's name without folder and extension.
     pub slug: String,
@@ -121,11 +124,17 @@ pub struct Scenario {
     /// The version of its text's format.
     pub version: u32,
     /// The real database that it names in `[system]`.
+    #[serde(skip_deserializing, skip_serializing_if = "Option::is_none", serialize_with = "refuse_system")]
     pub system: Option<Configuration>,
     /// The text that it was read from.
     pub source: Arc<str>,
     /// The overrides, in the order in which they were applied.
     pub overrides: Vec<Override>,
+}
+
+/// A real database's words and settings refer to its catalog, which only the parser reads.
+fn refuse_system<T, S: serde::Serializer>(_: &T, _: S) -> Result<S::Ok, S::Error> {
+    Err(serde::ser::Error::custom("a scenario with a [system] can only be stored as its text"))
 }
 
 impl Scenario {

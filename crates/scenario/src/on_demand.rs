@@ -39,6 +39,20 @@ mod tests {
     use super::*;
 
     #[test]
+    fn every_example_and_variation_is_stored_as_data_whole_or_refused() {
+        for example in Scenario::all() {
+            for variation in (1..=example.tries.len()).map(Some).chain([None]) {
+                let scenario = example.varied(variation).unwrap();
+                let stored = serde_json::to_string(&scenario);
+                assert_eq!(stored.is_err(), scenario.system.is_some(), "{}", scenario.slug);
+                if let Ok(stored) = stored {
+                    assert_eq!(serde_json::from_str::<Scenario>(&stored).unwrap(), scenario);
+                }
+            }
+        }
+    }
+
+    #[test]
     fn the_front_pages_scenario_is_the_same_without_the_reader_and_no_other_is_accepted() {
         let read = |reader: Reader| reader("free-play.toml", Scenario::FREE_PLAY, &[]);
         assert_eq!(read(parse_free_play), read(file::parse));

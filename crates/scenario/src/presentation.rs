@@ -6,7 +6,7 @@ use serde::{Deserialize, Deserializer};
 use crate::{BadValue, StagePart, StoryStep};
 
 /// The parts of a scenario that concern only its reader.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Presentation {
     /// The names of its servers, zones and clients.
     pub names: Names,
@@ -23,8 +23,9 @@ pub struct Presentation {
 }
 
 /// A view of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename_all = "lowercase"))]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "lowercase")]
 pub enum ScenarioView {
     /// Every file on every server.
     Table,

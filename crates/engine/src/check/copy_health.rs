@@ -1,7 +1,7 @@
 //! How a copy compares with what was acknowledged.
 
 /// How one copy compares with the last acknowledged version of its file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum CopyHealth {
     /// It has the last acknowledged write.
     Fresh,

@@ -9,7 +9,7 @@ use crate::sim::{ClientId, NodeId, ServerId, ZoneId};
 const TEXT_KEYS: [&str; 9] = ["add", "call", "delete", "file", "merge", "name", "read", "service", "text"];
 
 /// Something that can have a name.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Named {
     /// A server or a client.
     Node(NodeId),
@@ -105,12 +105,12 @@ pub(super) fn mentions(text: &str) -> impl Iterator<Item = Mention> {
 }
 
 /// Whether a character can join the parts of a file name.
-fn joins(letter: char) -> bool {
+pub(super) fn joins(letter: char) -> bool {
     letter.is_alphanumeric() || matches!(letter, '-' | '_' | '.' | '/')
 }
 
 /// The length of the quotation that the text begins with, including its marks.
-fn quotation(text: &str) -> Option<usize> {
+pub(super) fn quotation(text: &str) -> Option<usize> {
     let mut letters = text.char_indices();
     let mut is_escaped = false;
     let end = match letters.next()?.1 {
@@ -134,12 +134,13 @@ fn value(key: &str, text: &str) -> Option<(Named, usize)> {
     if let (true, [letter @ b'A'..=b'Z']) = (key.starts_with("zone") || key == "add_server", text.as_bytes()) {
         return Some((ZoneId(letter - b'A').into(), 0));
     }
-    let rest = text.strip_prefix("one server ").unwrap_or(text);
+    let after_count = text.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    let rest = text.strip_prefix("one server ").or(after_count.strip_prefix(" including ")).unwrap_or(text);
     id(rest).filter(|(_, length)| *length == rest.len()).map(|(id, _)| (id, text.len() - rest.len()))
 }
 
 /// The ID that the text begins with, and its length.
-fn id(text: &str) -> Option<(Named, usize)> {
+pub(super) fn id(text: &str) -> Option<(Named, usize)> {
     let (id, after) = if let Some(rest) = text.strip_prefix("Zone ") {
         let letter = rest.bytes().next().filter(u8::is_ascii_uppercase)?;
         (ZoneId(letter - b'A').into(), &rest[1..])

@@ -1,5 +1,6 @@
 //! The notation for quantities, keywords and settings in scenarios and commands.
 
+mod id_labels;
 mod mention;
 mod names;
 mod quantity;
@@ -9,6 +10,7 @@ mod wait;
 mod whole;
 mod word;
 
+pub use id_labels::{Unnamed, with_labels};
 pub use mention::Named;
 pub use names::{NAME_LIMIT_CHARACTERS, Names};
 pub use quantity::{

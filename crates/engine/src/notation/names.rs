@@ -25,19 +25,19 @@ thread_local! {
 }
 
 /// The names of a scenario's servers, zones and clients. A clone is cheap.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Names(Option<Arc<Table>>);
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 struct Table {
     entries: Vec<Entry>,
     /// File names that look as if they mention an ID.
     files: Vec<String>,
     /// What the coordinator stands for, in a real system that has none.
-    stand_in: Option<&'static str>,
+    stand_in: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 struct Entry {
     id: Named,
     name: String,
@@ -122,7 +122,7 @@ impl Names {
     #[must_use]
     pub fn apply(&self, text: String) -> String {
         let Some(table) = &self.0 else { return text };
-        let text = match table.stand_in {
+        let text = match &table.stand_in {
             Some(name) => text.replace("he coordinator", &format!("he {name}")),
             None => text,
         };
@@ -145,14 +145,14 @@ impl Names {
     }
 
     /// Says that the system has no coordinator. Texts then call that node by what it stands for.
-    pub fn set_stand_in(&mut self, name: &'static str) {
-        Arc::make_mut(self.0.get_or_insert_default()).stand_in = Some(name);
+    pub fn set_stand_in(&mut self, name: &str) {
+        Arc::make_mut(self.0.get_or_insert_default()).stand_in = Some(name.to_owned());
     }
 
     /// What the coordinator stands for, if the system has none.
     #[must_use]
-    pub fn stand_in(&self) -> Option<&'static str> {
-        self.0.as_ref()?.stand_in
+    pub fn stand_in(&self) -> Option<&str> {
+        self.0.as_ref()?.stand_in.as_deref()
     }
 
     /// Like [`Self::apply`], in place.
@@ -269,6 +269,7 @@ mod tests {
             ("cut = [\"S2\", \"client 1\"]", "cut = [\"<b>\\\"west\\\"\", \"Zoë\"]"),
             ("zone_outage = \"A\"", "zone_outage = \"East Coast\""),
             ("{ text = \"S1\", copies = \"one server S1\" }", "{ text = \"S1\", copies = \"one server db-east\" }"),
+            ("copies = \"2 including S1\"", "copies = \"2 including db-east\""),
             ("S1 has my S1 notes, a 3\" disk on S1", "db-east has my S1 notes, a 3\" disk on db-east"),
         ] {
             assert_eq!(names().apply(text.to_owned()), named);

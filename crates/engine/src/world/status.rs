@@ -1,7 +1,7 @@
 //! Whether a server is running.
 
 /// Whether a server is running.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum ServerStatus {
     /// It is running.
     Up,

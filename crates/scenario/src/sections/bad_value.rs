@@ -34,7 +34,7 @@ pub(crate) struct BadValueForm {
 }
 
 /// A value that the stage marks.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct BadValue {
     /// The name of its file.
     pub file: String,
@@ -45,7 +45,7 @@ pub struct BadValue {
 }
 
 /// What makes a value bad.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum ValueTest {
     /// It is a smaller number.
     Below(i64),

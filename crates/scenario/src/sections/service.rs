@@ -113,7 +113,7 @@ pub(crate) struct TrafficForm {
 }
 
 /// An entry of `[[services]]`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct DeclaredService {
     /// Its name.
     pub name: String,

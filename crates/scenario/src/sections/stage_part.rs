@@ -53,6 +53,13 @@ const KEYWORDS: [(&str, StagePart); 14] = [
     ("settings", StagePart::Settings),
 ];
 
+impl serde::Serialize for StagePart {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let keyword = KEYWORDS.iter().find(|(_, part)| part == self).map_or("", |(keyword, _)| keyword);
+        serializer.serialize_str(keyword)
+    }
+}
+
 impl<'de> Deserialize<'de> for StagePart {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let part = |text: &str| KEYWORDS.iter().find(|(keyword, _)| *keyword == text).map(|(_, part)| *part);

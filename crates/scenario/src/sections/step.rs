@@ -61,7 +61,7 @@ words!(
 );
 
 /// A kind of event at which a step can stop.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum StepEvent {
     /// A client starts an operation.
     Request,
@@ -106,7 +106,7 @@ impl StepEvent {
 }
 
 /// When a step takes place.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum StepMoment {
     /// A time, measured from the start of the scenario.
     Time(Span),
@@ -122,7 +122,7 @@ pub enum StepMoment {
 }
 
 /// Something that a step highlights.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Highlight {
     /// A server, a client or a coordinator node.
     Node(NodeId),
@@ -131,7 +131,7 @@ pub enum Highlight {
 }
 
 /// A step of a scenario's story.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct StoryStep {
     /// The caption in parts, each with whether it is bold.
     pub parts: Vec<(bool, String)>,

@@ -66,7 +66,7 @@ pub(crate) struct TryForm {
 }
 
 /// A variation of a scenario that answers its invitation.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Try {
     /// The label of its button.
     pub title: String,

@@ -5,7 +5,7 @@ use core::fmt;
 use crate::sim::{ServerId, Span, ZoneId};
 
 /// Where a backup is kept.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum BackupPlace {
     /// No failure of the cluster destroys it.
     OffSite,
@@ -26,7 +26,7 @@ impl fmt::Display for BackupPlace {
 }
 
 /// A backup's settings.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct BackupSettings {
     /// Its name in commands and reports.
     pub name: String,

@@ -8,7 +8,7 @@ use crate::sim::ServerId;
 use crate::world::cluster::leaders::Votes;
 
 /// The state of a file's acknowledged data.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Verdict {
     /// A client can read it, and at least two running servers have what was acknowledged.
     Safe,
