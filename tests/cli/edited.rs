@@ -1,7 +1,7 @@
 //! One edited line earns no marks, and the submissions of earlier releases keep theirs.
 
 use replicarium_course::progress::{Learner, Progress};
-use replicarium_course::{ENGINE_VERSION, Exercise, Provenance, Submission, grade, with_checksum};
+use replicarium_course::{ENGINE_VERSION, Exercise, Submission, with_checksum};
 use replicarium_scenario::Override;
 use serde_json::Value;
 
@@ -65,7 +65,7 @@ fn a_new_try_at_an_exercise_of_version_1_gets_the_whole_checks_whichever_line_is
     let exercise = Exercise::parse("kept.toml", VERSION_1).expect("it is valid");
     let overrides = LOSES_DATA.into_iter().filter_map(Override::from_line).collect();
     let submission = Submission { overrides, ..Submission::new(&exercise) };
-    let graded = grade(&exercise, &submission).expect("it is graded");
+    let graded = exercise.check_try(&submission).expect("it is graded");
     assert!(!graded.passed);
 
     let learner = Learner::new(None, None);
@@ -88,8 +88,8 @@ fn only_a_submission_that_an_earlier_page_saved_keeps_the_partial_checks() {
         format!("{head}\nengine = '{engine}'\nset = {LOSES_DATA:?}\n{tries}")
     };
     let stored = text("0.1.0+d6fe5159", "tries = 2");
-    let (submission, provenance) = Submission::read_with_provenance("a.toml", &stored).expect("it is valid");
-    let saved_again = submission.text_with_provenance(&provenance).expect("it has a text");
+    let submission = Submission::read("a.toml", &stored).expect("it is valid");
+    let saved_again = submission.saved_text().expect("it has a text");
     let texts = [text("0.1.0", ""), stored, saved_again, text("0.1.0+d6fe5159", "")];
     for (version, expected) in [(1, [1, 1, 1, 0]), (2, [0; 4])] {
         let source = VERSION_1.replacen("version = 1", &format!("version = {version}"), 1);
@@ -135,6 +135,6 @@ fn a_file_without_a_checksum_must_name_an_engine_that_had_its_revision() {
 
     // The page carries an answer from before the streaks over to a later revision that has the same options.
     let carried = Submission::read("a.toml", &guesses[1]).expect("it is valid");
-    let saved = carried.text_with_provenance(&Provenance::default()).expect("it has a text");
+    let saved = carried.saved_text().expect("it has a text");
     assert_eq!(rows("carried", "who-lied", &[saved])[0]["grade"]["passed"], true);
 }

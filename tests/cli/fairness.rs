@@ -94,7 +94,7 @@ fn lucky() -> (String, u64) {
     let with = |seed: u64| LUCKY.replace("FROM", &seed.to_string());
     let passes = |seed: &u64| {
         let exercise = Exercise::parse("lucky.toml", &with(*seed)).expect("it reads");
-        replicarium_course::grade(&exercise, &Submission::new(&exercise)).expect("it is graded").passed
+        exercise.check_try(&Submission::new(&exercise)).expect("it is graded").passed
     };
     let mut seeds = 987_001..987_200;
     (with(seeds.clone().find(passes).expect("a calm seed")), seeds.find(|seed| !passes(seed)).expect("a rough seed"))

@@ -195,7 +195,7 @@ fn the_teachers_page_names_the_belief_behind_a_wrong_answer() {
         submission.answers.insert(question.id.clone(), id.to_owned());
         submission
     };
-    let is_wrong = |id: &str| !replicarium_course::grade(&exercise, &answered(id)).unwrap().criteria[0].passed;
+    let is_wrong = |id: &str| !exercise.check_try(&answered(id)).unwrap().criteria[0].passed;
     let wrong = question.answers.iter().find(|answer| is_wrong(&answer.id)).unwrap();
     let path = file("page-answer.toml", answered(&wrong.id).text().unwrap().as_bytes());
     let page = replicarium(&["grade", "one-copy", &path, "--format", "html"]).out;

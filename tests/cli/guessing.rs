@@ -30,10 +30,8 @@ fn after(first_seed: u64, results: impl IntoIterator<Item = bool>) -> String {
         streak.answer(&variant, None, &submission.answers, number);
         streak.judge(&variant, &submission, is_right);
     }
-    streak
-        .last(&exercise)
-        .expect("the built-in exercise is valid")
-        .text_with_provenance(&streak.provenance())
+    Submission { provenance: streak.provenance(), ..streak.last(&exercise).expect("the built-in exercise is valid") }
+        .saved_text()
         .expect("the built-in exercise is valid")
 }
 

@@ -86,9 +86,10 @@ fn an_exercise_and_a_submission() {
 
 pub fn submission(input: &[u8]) {
     let source = String::from_utf8_lossy(input);
-    if let Some((submission, provenance)) = accepted(Submission::read_with_provenance("fuzz.toml", &source))
-        && let Some(text) = submission.text_with_provenance(&provenance)
+    if let Some(mut submission) = accepted(Submission::read("fuzz.toml", &source))
+        && let Some(text) = submission.saved_text()
     {
+        submission.provenance.lacks_checksum = false;
         assert_eq!(Submission::read("fuzz.toml", &text), Ok(submission), "{text} is the same submission");
     }
     if let Some(exercise) = accepted(Exercise::parse("fuzz.toml", &source)) {

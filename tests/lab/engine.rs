@@ -42,19 +42,19 @@ fn course() -> Result<Value> {
 /// The moves that solve a lesson's task.
 fn solution(lesson: &str) -> Result<Value> {
     let lesson = Exercise::parse(&format!("{lesson}.toml"), &exercise_file(lesson)?)?;
-    let task = lesson.lesson_plan().expect("it is a lesson").practice.expect("it has a task");
+    let task = lesson.plan.practice.clone().expect("it has a task");
     Ok(task.solve(1_000).expect("it has a solution").iter().map(|action| json!(action.id)).collect())
 }
 
 fn submission(text: &str) -> Result<Value> {
-    let (submission, provenance) = Submission::read_with_provenance("submission.toml", text)?;
+    let submission = Submission::read("submission.toml", text)?;
     Ok(json!({
         "overrides": submission.overrides.iter().map(ToString::to_string).collect::<Vec<_>>(),
         "commands": submission.commands.len(),
         "seed": submission.seed.to_string(),
-        "firstSeed": provenance.streak.map(|streak| streak.first_seed().to_string()),
-        "student": provenance.student,
-        "tries": provenance.tries,
+        "firstSeed": submission.provenance.streak.as_ref().map(|streak| streak.first_seed().to_string()),
+        "student": submission.provenance.student,
+        "tries": submission.provenance.tries,
     }))
 }
 

@@ -3,7 +3,7 @@
 #![allow(clippy::missing_errors_doc, reason = "these docs are also the JavaScript docs, which use `@throws`")]
 
 use js_sys::Error;
-use replicarium_course::{Exercise, Secret, Submission, grade_with_provenance};
+use replicarium_course::{Exercise, Secret, Submission};
 use replicarium_report::GradeReport;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -31,13 +31,12 @@ pub fn grade(
         let exercise = text(exercise, "the exercise")?;
         let exercise = Exercise::parse(&format!("{name}.toml"), &exercise).map_err(error)?;
         let submission = text(submission, "the submission")?;
-        let (submission, provenance) =
-            Submission::read_with_provenance("the submission", &submission).map_err(error)?;
+        let submission = Submission::read("the submission", &submission).map_err(error)?;
         let secret = if is_nullish(secret) {
             Secret::default()
         } else {
             Secret::read("the secret", &text(secret, "the secret")?).map_err(error)?
         };
-        to_js(&GradeReport::from(&grade_with_provenance(&exercise, &submission, &provenance, &secret).map_err(error)?))
+        to_js(&GradeReport::from(&replicarium_course::grade(&exercise, &submission, &secret).map_err(error)?))
     })
 }

@@ -176,7 +176,7 @@ fn report(file: &str, text: &str, known: &[String]) -> FileReport {
     });
     let finding = |one: Complaint| FindingReport { part: one.part, message: one.message };
     let exercise = Exercise::parse(file, text).ok();
-    let task = exercise.as_ref().and_then(|exercise| exercise.lesson_plan().ok()?.practice);
+    let task = exercise.as_ref().and_then(|exercise| exercise.plan.practice.clone());
     FileReport {
         file: file.to_owned(),
         variants: lint.variants,

@@ -3,15 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium_engine::sim::Span;
+use replicarium_engine::sim::{Span, ZoneId};
 use replicarium_engine::text::quoted;
 use replicarium_scenario::embedding::{Document, Problem, with_lf};
 use replicarium_scenario::{Override, Scenario};
 
-use crate::criteria::rubric::Rubric;
 use crate::error::ExerciseError;
 use crate::exercise::allowed::{Allowed, Limits};
 use crate::exercise::criterion::{Audited, Criterion, Seeds, harms};
+use crate::exercise::depth::Depth;
+use crate::exercise::lesson_plan::LessonPlan;
 use crate::exercise::observation::Observation;
 use crate::exercise::overrides::set;
 use crate::exercise::question::{MomentOf, MomentQuestion, PossibleAnswer, Question};
@@ -23,7 +24,6 @@ use crate::format::form::{
     ScenarioField, TrialForm,
 };
 use crate::id::{check_id, id_of, short_name};
-use crate::lesson::LessonPlan;
 use crate::limits::{
     ANSWERS_LIMIT, BECAUSE_LIMIT_CHARACTERS, ENTRIES_LIMIT, EXERCISE_SIZE_LIMIT_BYTES, SEEDS_LIMIT,
     SENTENCE_LIMIT_CHARACTERS, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS,
@@ -40,7 +40,7 @@ impl Exercise {
     /// # Errors
     /// If the text is not a valid exercise. The error names the file, the line and the field.
     pub fn parse(file: &str, source: &str) -> Result<Self, ExerciseError> {
-        Self::read(file, source, Variant::First).map(|(exercise, ..)| exercise)
+        Self::read(file, source, Variant::First)
     }
 
     /// The exercise in the variant of another seed.
@@ -51,23 +51,7 @@ impl Exercise {
         if seed == self.seed {
             return Ok(self.clone());
         }
-        Self::read(&self.file, &self.source, self.variant(seed)).map(|(exercise, ..)| exercise)
-    }
-
-    /// What its stage shows, and for a lesson where the run pauses and with which task it ends.
-    ///
-    /// # Errors
-    /// If `source` was changed, and is no longer an exercise.
-    pub fn lesson_plan(&self) -> Result<LessonPlan, ExerciseError> {
-        Self::read(&self.file, &self.source, self.variant(self.seed)).map(|(_, plan, _)| plan)
-    }
-
-    /// Its further grading rules. An exercise that a program assembled without a `source` has none.
-    pub(crate) fn rubric(&self) -> Rubric {
-        if self.criteria.is_empty() && !self.source.contains("streak") {
-            return Rubric::default();
-        }
-        Self::read(&self.file, &self.source, self.variant(self.seed)).map_or_default(|(.., rubric)| rubric)
+        Self::read(&self.file, &self.source, self.variant(seed))
     }
 
     /// Whether one of these seeds draws the same values as this variant, so that it has the same answers.
@@ -95,7 +79,7 @@ impl Exercise {
         if seed == self.first_seed { Variant::First } else { Variant::Of(seed) }
     }
 
-    fn read(file: &str, source: &str, variant: Variant) -> Result<(Self, LessonPlan, Rubric), ExerciseError> {
+    fn read(file: &str, source: &str, variant: Variant) -> Result<Self, ExerciseError> {
         let source = &*with_lf(source);
         let size = source.len();
         let limit = EXERCISE_SIZE_LIMIT_BYTES;
@@ -114,12 +98,7 @@ impl Exercise {
         let form: ExerciseForm = names.resolving(|| document.read())?;
         let scenario = scenario.map_or_else(|| form.scenario.scenario(file, &filled, &document), Ok)?;
         let reader = Reader { file, scenario: &scenario };
-        let read = reader.exercise(&form, variant, source).and_then(|exercise| {
-            let plan = LessonPlan::read(&form, &exercise)?;
-            let rubric = Rubric::read(&form, &exercise)?;
-            Ok((exercise, plan, rubric))
-        });
-        read.map_err(|wrong| match wrong {
+        reader.exercise(&form, variant, source).map_err(|wrong| match wrong {
             ReadError::Field(problem) => document.locate(problem).into(),
             ReadError::Whole(error) => error,
         })
@@ -171,7 +150,8 @@ impl Reader<'_> {
         }
         let predict = form.predict.as_ref().map(|form| self.question("predict", form)).transpose()?;
         let observation = form.observe.as_ref().map(ObserveForm::observation);
-        let exercise = Exercise {
+        let explained = form.explained.as_ref().map(|settings| self.varied(&overrides("explained", settings)?));
+        let mut exercise = Exercise {
             id: id_of(self.file),
             version: form.version.0,
             revision: form.revision.map_or(1, |revision| revision.0),
@@ -190,11 +170,15 @@ impl Reader<'_> {
             observation,
             happened: all("happened", &form.happened, |field, form| self.question(field, form))?,
             explain: form.explain.clone(),
+            explained: explained.transpose()?,
+            plan: LessonPlan::default(),
             challenge: form.challenge.as_deref().map(short_name),
             questions: all("question", &form.question, |field, form| self.question(field, form))?,
+            stated_streak: form.streak.map(|streak| streak.0),
+            zones: self.zones(form.allow.as_ref().map_or(&[], |allow| &allow.zones))?,
             allowed: form.allow.as_ref().map_or_default(AllowForm::allowed),
             limits: form.limits.as_ref().map_or_default(LimitsForm::limits),
-            criteria: all("criterion", &form.criterion, |field, form| self.criterion(field, form))?,
+            criteria: all("criterion", &form.criterion, |field, one| self.criterion(field, one, &form.criterion))?,
             hints: form.hints.clone(),
             solutions: all("solution", &form.solution, |field, form| self.trial(field, form))?,
             wrong: all("wrong", &form.wrong, |field, form| self.trial(field, form))?,
@@ -207,7 +191,22 @@ impl Reader<'_> {
             source: Arc::from(source),
         };
         check_parts(&exercise)?;
+        exercise.plan = LessonPlan::read(form, &exercise)?;
         Ok(exercise)
+    }
+
+    fn zones(&self, names: &[String]) -> Result<Vec<ZoneId>, ReadError> {
+        let zones = all("allow.zones", names, |field, name| match name.as_bytes() {
+            [letter @ b'A'..=b'Z'] => Ok(ZoneId(letter - b'A')),
+            _ => Err(Problem::new(field, "expected a letter from A to Z").into()),
+        })?;
+        if let Some(zone) = self.scenario.settings.servers.iter().find(|zone| !zones.contains(zone))
+            && !zones.is_empty()
+        {
+            let message = format!("the scenario has a server in {zone}, so list that zone too");
+            return Err(Problem::new("allow.zones", message).into());
+        }
+        Ok(zones)
     }
 
     fn question(&self, field: &str, form: &QuestionForm) -> Result<Question, ReadError> {
@@ -268,7 +267,7 @@ impl Reader<'_> {
         })
     }
 
-    fn criterion(&self, field: &str, form: &CriterionForm) -> Result<Criterion, ReadError> {
+    fn criterion(&self, field: &str, form: &CriterionForm, forms: &[CriterionForm]) -> Result<Criterion, ReadError> {
         check_id(field, &form.id)?;
         check_text(&format!("{field}.title"), &form.title, SENTENCE_LIMIT_CHARACTERS)?;
         let overrides = overrides(&format!("{field}.set"), &form.set)?;
@@ -285,6 +284,10 @@ impl Reader<'_> {
             let message = "expected something that is judged: expect, invariants, tolerates, audit or search";
             return Err(Problem::new(field, message).into());
         }
+        check_counts_with(&format!("{field}.counts_with"), form, forms)?;
+        check_moments(field, form)?;
+        let search = form.search.as_ref().map(|search| search.settings(&format!("{field}.search")));
+        let tolerance = form.tolerates.as_ref().map(|one| one.tolerance(&format!("{field}.tolerates"), scenario.until));
         Ok(Criterion {
             id: form.id.clone(),
             title: form.title.clone(),
@@ -297,6 +300,12 @@ impl Reader<'_> {
             invariants: form.invariants,
             audit,
             because: form.because.clone().unwrap_or_default(),
+            counts_with: form.counts_with.clone(),
+            search: search.transpose()?,
+            tolerance: tolerance.transpose()?,
+            depth: Depth::Whole,
+            moments: form.moments.map_or(1, |count| count.0),
+            worst_moment: form.worst_moment,
         })
     }
 
@@ -318,6 +327,30 @@ impl Reader<'_> {
         }
         Ok(Arc::new(set(self.file, self.scenario, overrides)?))
     }
+}
+
+fn check_counts_with(field: &str, form: &CriterionForm, forms: &[CriterionForm]) -> Result<(), Problem> {
+    for id in &form.counts_with {
+        let cure = match forms.iter().find(|other| other.id == *id) {
+            None => "doesn't exist; name the id of another criterion",
+            Some(other) if other.already => "holds from the start; name a criterion without already = true",
+            Some(_) if !form.already => "can be named only by a criterion with already = true",
+            Some(_) => continue,
+        };
+        return Err(Problem::new(field, format!("the criterion {} {cure}", quoted(id))));
+    }
+    Ok(())
+}
+
+fn check_moments(field: &str, form: &CriterionForm) -> Result<(), Problem> {
+    if form.moments.is_some() && (form.at.is_empty() || form.audit.is_some() || form.tolerates.is_some()) {
+        let message = "expected only in a criterion with commands in `at`, and without `audit` or `tolerates`";
+        return Err(Problem::new(format!("{field}.moments"), message));
+    }
+    if form.worst_moment && form.moments.is_none() {
+        return Err(Problem::new(format!("{field}.worst_moment"), "expected only together with `moments`"));
+    }
+    Ok(())
 }
 
 impl AllowForm {

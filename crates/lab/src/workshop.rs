@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replicarium_consistency::Verdict;
 use replicarium_course::{
-    Attempt, Criterion, Exercise, ExerciseError, Grading, Provenance, Secret, Submission, code_of, code_overrides,
+    Attempt, Criterion, Exercise, ExerciseError, Grading, Secret, Submission, code_of, code_overrides,
 };
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::Command;
@@ -90,8 +90,7 @@ impl WorkshopExercise {
 
     /// The file to hand in.
     pub fn submission(&self, source: &str, name: Option<String>) -> Option<String> {
-        Submission { name, ..Submission::with_code(&self.exercise, source) }
-            .text_with_provenance(&Provenance::default())
+        Submission { name, ..Submission::with_code(&self.exercise, source) }.saved_text()
     }
 
     /// Starts to grade this code.

@@ -79,7 +79,7 @@ fn an_answer_that_is_locked_in_stays_before_the_try_is_complete() {
     wrong.submit(&lesson, false, 5);
     let mut draft = Draft::default();
     draft.revision = Some(2);
-    draft.answers = wrong.standing("memo-lesson").latest_submission(&lesson).unwrap().0.answers;
+    draft.answers = wrong.standing("memo-lesson").latest_submission(&lesson).unwrap().answers;
     let mut held = Tab::default();
     held.progress.save_draft(&held.learner, "memo-lesson", draft.clone(), false, 1);
     assert_eq!(import(&mut held, &file), ["memo-lesson"]);

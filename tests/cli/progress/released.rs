@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use replicarium_course::progress::{Draft, Learner, Progress, Step};
-use replicarium_course::{BUILT_IN, CourseSubmission, Exercise, Submission, grade};
+use replicarium_course::{BUILT_IN, CourseSubmission, Exercise, Submission};
 
 use super::tab::{Tab, read};
 use crate::class::file;
@@ -81,7 +81,7 @@ fn the_first_release_keeps_every_step_answer_and_attempt() {
     assert_eq!((tab.standing("lose-an-ok").is_done(), tab.standing("lose-an-ok").score()), (true, None));
     let source = include_str!("../../../exercises/revisions/1/lose-an-ok.toml");
     let exercise = Exercise::parse("lose-an-ok.toml", source).expect("it is valid");
-    tab.progress.regrade_attempt(&tab.learner, &attempt, &grade(&exercise, &attempt).expect("it can be graded"));
+    tab.progress.regrade_attempt(&tab.learner, &attempt, &exercise.check_try(&attempt).expect("it can be graded"));
     assert!(tab.standing("lose-an-ok").has_passed());
     assert_eq!(read(&tab.progress.text()), tab.progress);
 }

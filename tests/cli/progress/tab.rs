@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use replicarium_course::progress::{Draft, Learner, Progress, Standing, StoredProgress, Timestamp};
-use replicarium_course::{Exercise, Grade, Submission, grade};
+use replicarium_course::{Exercise, Grade, Submission};
 
 use crate::class::folder;
 use crate::replicarium;
@@ -74,7 +74,7 @@ thread_local! {
 }
 
 fn graded(exercise: &Exercise, submission: &Submission) -> Grade {
-    let compute = || grade(exercise, submission).expect("it can be graded");
+    let compute = || exercise.check_try(submission).expect("it can be graded");
     GRADES.with_borrow_mut(|grades| grades.entry(submission.text()).or_insert_with(compute).clone())
 }
 
@@ -153,7 +153,7 @@ impl Tab {
 
     /// The file from *Save the submission*.
     pub fn submission(&self, id: &str) -> Option<String> {
-        let (submission, provenance) = self.standing(id).best_submission(None)?;
-        submission.text_with_provenance(&provenance)
+        let submission = self.standing(id).best_submission(None)?;
+        submission.saved_text()
     }
 }

@@ -1,6 +1,6 @@
 //! Frozen exercises, each with a submission that solved it.
 
-use replicarium_course::{ENGINE_VERSION, Exercise, Outline, Submission, assigned_seed, grade};
+use replicarium_course::{ENGINE_VERSION, Exercise, Outline, Submission, assigned_seed};
 use replicarium_engine::sim::{ServerId, Span, Time};
 use replicarium_engine::world::Command;
 
@@ -24,7 +24,7 @@ fn open_of(release: &str, id: &str) -> (Exercise, Submission) {
 fn submissions_get_the_same_points_and_a_notice() {
     for (id, points) in [("lose-an-ok", 3), ("survive-any-server", 5), ("whose-ack-is-late", 3)] {
         let (exercise, submission) = open(id);
-        let graded = grade(&exercise, &submission).expect("it is graded");
+        let graded = exercise.check_try(&submission).expect("it is graded");
         assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
         assert_eq!((graded.name.as_deref(), graded.seed), (Some("Ada \"L.\" Müller"), 61), "{id}");
         let notice = submission.engine_notice().expect("an earlier engine made it");
@@ -37,7 +37,7 @@ fn submissions_get_the_same_points_and_a_notice() {
 fn submissions_for_raft_and_quorums_get_the_same_points() {
     for (id, points) in [("longest-log-wins", 3), ("miss-the-quorum", 3), ("size-the-quorums", 4)] {
         let (exercise, submission) = open_of("44d605f6", id);
-        let graded = grade(&exercise, &submission).expect("it is graded");
+        let graded = exercise.check_try(&submission).expect("it is graded");
         assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
         assert_notice_names(submission.engine_notice(), ENGINE_OF_44D605F6);
     }
@@ -47,7 +47,7 @@ fn submissions_for_raft_and_quorums_get_the_same_points() {
 fn submissions_graded_by_a_restore_the_durability_model_or_a_search_get_the_same_points() {
     for (id, points) in [("plan-the-recovery", 4), ("eight-nines", 4), ("survive-any-server", 5)] {
         let (exercise, submission) = open_of("fda7da14", id);
-        let graded = grade(&exercise, &submission).expect("it is graded");
+        let graded = exercise.check_try(&submission).expect("it is graded");
         assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
         assert_notice_names(submission.engine_notice(), ENGINE_OF_FDA7DA14);
     }
@@ -57,7 +57,7 @@ fn submissions_graded_by_a_restore_the_durability_model_or_a_search_get_the_same
 fn submissions_graded_by_tolerated_failures_or_by_divergence_get_the_same_points() {
     for (id, points) in [("survive-any-zone", 5), ("archive-on-a-budget", 4), ("count-every-like", 3)] {
         let (exercise, submission) = open_of("eab82651", id);
-        let graded = grade(&exercise, &submission).expect("it is graded");
+        let graded = exercise.check_try(&submission).expect("it is graded");
         assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
         assert_notice_names(submission.engine_notice(), ENGINE_OF_EAB82651);
     }
@@ -68,7 +68,7 @@ fn submissions_graded_by_tolerated_failures_or_by_divergence_get_the_same_points
 #[test]
 fn a_submission_graded_at_the_worst_moment_gets_the_same_points() {
     let (exercise, submission) = open_of("15777d78", "plan-the-recovery");
-    let graded = grade(&exercise, &submission).expect("it is graded");
+    let graded = exercise.check_try(&submission).expect("it is graded");
     assert_eq!((submission.revision, graded.score, graded.maximum, graded.passed), (3, 4, 4, true));
     assert_notice_names(submission.engine_notice(), ENGINE_OF_15777D78);
 }
@@ -76,7 +76,7 @@ fn a_submission_graded_at_the_worst_moment_gets_the_same_points() {
 #[test]
 fn a_submission_graded_by_the_capacity_of_a_service_gets_the_same_points() {
     let (exercise, submission) = open_of("3faa378b", "keep-the-website-up");
-    let graded = grade(&exercise, &submission).expect("it is graded");
+    let graded = exercise.check_try(&submission).expect("it is graded");
     assert_eq!((submission.revision, graded.score, graded.maximum, graded.passed), (2, 7, 7, true));
     assert_notice_names(submission.engine_notice(), ENGINE_OF_3FAA378B);
 }
@@ -88,7 +88,7 @@ fn the_exercises_of_a496fd34_open_and_its_submission_gets_the_same_points() {
         Exercise::parse(&file, &text(&format!("a496fd34/exercises/{file}"))).unwrap_or_else(|error| panic!("{error}"));
     }
     let (exercise, submission) = open_of("a496fd34", "size-the-quorums");
-    let graded = grade(&exercise, &submission).expect("it is graded");
+    let graded = exercise.check_try(&submission).expect("it is graded");
     assert_eq!((submission.revision, graded.score, graded.maximum, graded.passed), (4, 6, 6, true));
     assert_notice_names(submission.engine_notice(), ENGINE_OF_A496FD34);
 }
@@ -116,17 +116,16 @@ fn a_new_submission_names_this_engine_and_has_no_notice() {
 
 #[test]
 fn an_assigned_submission_keeps_its_student_and_its_variant() {
-    let (submission, provenance) =
-        Submission::read_with_provenance("a.toml", &text("formats/assigned-submission.toml")).expect("it opens");
-    assert_eq!((provenance.student.as_deref(), provenance.is_revealed), (Some("s1042"), true));
+    let submission = Submission::read("a.toml", &text("formats/assigned-submission.toml")).expect("it opens");
+    assert_eq!((submission.provenance.student.as_deref(), submission.provenance.is_revealed), (Some("s1042"), true));
     assert_eq!(submission.seed, assigned_seed("week-3", "s1042", &submission.exercise));
 }
 
 #[test]
 fn a_submission_keeps_that_it_follows_another_student_id() {
     let file = text("3faa378b/submissions/second-id.toml");
-    let (_, provenance) = Submission::read_with_provenance("a.toml", &file).expect("it opens");
-    assert_eq!((provenance.student.as_deref(), provenance.follows_other_id), (Some("s2"), true));
+    let submission = Submission::read("a.toml", &file).expect("it opens");
+    assert_eq!((submission.provenance.student.as_deref(), submission.provenance.follows_other_id), (Some("s2"), true));
 }
 
 #[test]
@@ -141,14 +140,15 @@ fn an_exercise_of_version_2_is_graded_and_saved_again() {
     let copy = exercise.student_copy().expect("it can be saved");
     assert!(copy.contains("version = 2"), "{copy}");
     let copy = Exercise::parse("a.toml", &copy).expect("the copy opens");
-    let graded = grade(&copy, &Submission::from_exercise(&exercise, exercise.solutions.first())).expect("it is graded");
+    let graded =
+        copy.check_try(&Submission::from_exercise(&exercise, exercise.solutions.first())).expect("it is graded");
     assert!(graded.passed && graded.score == graded.maximum, "{graded:?}");
 }
 
 #[test]
 fn a_lesson_keeps_its_pauses_and_its_task() {
     let lesson = Exercise::parse("a.toml", &text("formats/lesson-with-task.toml")).expect("it opens");
-    let plan = lesson.lesson_plan().expect("it has a plan");
+    let plan = lesson.plan.clone();
     assert_eq!(plan.opening_action().expect("an action").commands, [Command::Kill { server: ServerId(1) }]);
     assert_eq!(
         (plan.pauses[1].text.as_str(), plan.details.hides_roles, plan.details.hides_acks),
@@ -169,7 +169,7 @@ fn a_lesson_may_link_to_the_website() {
 #[test]
 fn a_lesson_keeps_its_table() {
     let lesson = Exercise::parse("a.toml", &text("869d3d05/exercises/one-copy.toml")).expect("it opens");
-    assert!(lesson.lesson_plan().expect("it has a plan").details.shows_table);
+    assert!(lesson.plan.details.shows_table);
 }
 
 #[test]
@@ -180,7 +180,7 @@ fn lessons_keep_the_details_of_their_tables() {
         ("primary-and-replicas", (false, false, true)),
     ] {
         let lesson = Exercise::parse("a.toml", &text(&format!("c4c281b3/exercises/{id}.toml"))).expect("it opens");
-        let details = lesson.lesson_plan().expect("it has a plan").details;
+        let details = lesson.plan.details;
         assert_eq!((details.shows_checksums, details.shows_disks, details.hides_routes), expected, "{id}");
     }
 }
@@ -188,7 +188,7 @@ fn lessons_keep_the_details_of_their_tables() {
 #[test]
 fn a_task_keeps_the_titles_of_its_goals_and_the_pause_in_a_move() {
     let lesson = Exercise::parse("a.toml", &text("c4c281b3/exercises/failover.toml")).expect("it opens");
-    let task = lesson.lesson_plan().expect("it has a plan").practice.expect("a task");
+    let task = lesson.plan.practice.clone().expect("a task");
     let titles: Vec<String> = task.start().goals.into_iter().map(|goal| goal.title).collect();
     assert_eq!(titles, ["The freeze causes no failover", "Every call is answered"]);
     let pause = task.actions[0].pause.as_ref().expect("a pause");
@@ -199,7 +199,7 @@ fn a_task_keeps_the_titles_of_its_goals_and_the_pause_in_a_move() {
 #[test]
 fn a_task_keeps_its_captions() {
     let lesson = Exercise::parse("a.toml", &text("fda7da14/exercises/redundancy.toml")).expect("it opens");
-    let task = lesson.lesson_plan().expect("it has a plan").practice.expect("a task");
+    let task = lesson.plan.practice.clone().expect("a task");
     let play = |before, action| task.play(&before, action).expect("the move is possible");
     let played = task.actions[..2].iter().fold(task.start(), play);
     assert_eq!(played.caption.as_deref(), Some("Only one copy of the draft is left."));

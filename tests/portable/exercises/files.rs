@@ -41,7 +41,6 @@ fn a_student_copy_lacks_only_the_solutions_wrong_tries_and_teachers_notes() {
         let parse = |text: &str| Exercise::parse(&format!("{name}.toml"), text).expect("it reads well");
         let whole = parse(text);
         let copy = parse(&whole.student_copy().expect("it is TOML"));
-        assert_eq!(copy.lesson_plan(), whole.lesson_plan(), "{name}");
         let source = copy.source.clone();
         assert_eq!(copy, Exercise { solutions: Vec::new(), wrong: Vec::new(), teacher: None, source, ..whole });
     }

@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_course::{
-    Attempt, Exercise, GUESSES, GUESSING_LIMIT, Grade, Kind, Provenance, Secret, Streak, Submission,
-    grade_with_provenance,
+    Attempt, Exercise, GUESSES, GUESSING_LIMIT, Grade, Kind, Provenance, Secret, Streak, Submission, grade,
 };
 
 use super::credit::current;
@@ -83,14 +82,14 @@ impl Student {
 
     fn text(&self) -> String {
         let last = self.streak.last(&self.exercise).expect("a try has counted");
-        last.text_with_provenance(&self.streak.provenance()).expect("it has no commands")
+        Submission { provenance: self.streak.provenance(), ..last }.saved_text().expect("it has no commands")
     }
 }
 
 fn graded(text: &str) -> Result<(Grade, Provenance), String> {
-    let (submission, provenance) = Submission::read_with_provenance("a.toml", text).expect("it parses");
-    let grade = grade_with_provenance(&current(ID), &submission, &provenance, &Secret::default());
-    grade.map(|grade| (grade, provenance)).map_err(|error| error.to_string())
+    let submission = Submission::read("a.toml", text).expect("it parses");
+    let grade = grade(&current(ID), &submission, &Secret::default());
+    grade.map(|grade| (grade, submission.provenance)).map_err(|error| error.to_string())
 }
 
 #[test]

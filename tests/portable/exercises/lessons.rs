@@ -25,7 +25,7 @@ fn lessons() -> Vec<Exercise> {
 
 /// Everything that a student can read in a lesson, apart from its title.
 fn words(lesson: &Exercise) -> Vec<String> {
-    let plan = lesson.lesson_plan().expect("it reads well");
+    let plan = lesson.plan.clone();
     let mut texts = vec![lesson.text.clone(), lesson.explain.clone().unwrap_or_default()];
     for question in lesson.predict.iter().chain(lesson.asked()) {
         texts.push(question.ask.clone());
@@ -56,7 +56,7 @@ fn a_lesson_begins_with_the_students_action_and_tells_the_same_story_under_any_s
     crate::parallel::for_each(lessons(), |lesson| {
         let story = |seed: u64| {
             let lesson = lesson.drawn(seed).expect("it reads well");
-            let plan = lesson.lesson_plan().expect("it reads well");
+            let plan = lesson.plan.clone();
             let run = Attempt::run(&lesson.scenario, seed, &[]);
             assert!(plan.opening_action().is_some() && plan.practice.is_some(), "{}", lesson.id);
             for result in plan.pauses.iter().flat_map(|pause| run.session.judge(&pause.expectations)) {
@@ -148,7 +148,7 @@ fn the_key_moments_of_a_task_have_captions() {
         ("one-copy", "kill restart", "The only copy of the draft is gone."),
         ("linearizability", "write read-s2", "The history is still linearizable."),
     ] {
-        let task = super::credit::current(id).lesson_plan().expect("it reads well").practice.expect("a task");
+        let task = super::credit::current(id).plan.practice.clone().expect("a task");
         let played = moves.split(' ').fold(task.start(), |played, id| {
             let action = task.actions.iter().find(|action| action.id == id).expect("an action");
             task.play(&played, action).expect("the move is possible")

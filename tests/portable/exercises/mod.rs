@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use replicarium_course::{BUILT_IN, Exercise, Linting, Manuscript, Submission, grade};
+use replicarium_course::{BUILT_IN, Exercise, Linting, Manuscript, Submission};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[cfg(not(target_arch = "wasm32"))]
@@ -66,7 +66,6 @@ fn every_exercise_round_trips_through_the_editor() {
             let before = exercise.drawn(seed).expect("it reads well");
             let after = Exercise::parse(&exercise.file, &written).and_then(|after| after.drawn(seed));
             let after = after.unwrap_or_else(|error| panic!("{error}\n{written}"));
-            assert_eq!(after.lesson_plan(), before.lesson_plan(), "{written}");
             assert_eq!(Exercise { source: before.source.clone(), ..after }, before, "{written}");
         }
     }
@@ -101,7 +100,7 @@ audit = { time = "1 s", keeps = ["writes"], faults = 1 }
 fn a_clients_own_link_counts_only_on_request() {
     let graded = |text: &str| {
         let exercise = Exercise::parse("kept.toml", text).expect("it reads well");
-        grade(&exercise, &Submission::new(&exercise)).expect("it can be graded")
+        exercise.check_try(&Submission::new(&exercise)).expect("it can be graded")
     };
     let whole = graded(KEPT);
     assert!(whole.passed, "{:?}", whole.criteria);
@@ -119,7 +118,7 @@ fn nothing_counts_after_the_time_is_up() {
             Submission::new(&exercise).text().expect("it has one")
         );
         let submission = Submission::read("a.toml", &text).expect("it reads well");
-        let refusal = grade(&exercise, &submission).expect("it can be graded").refusal.unwrap_or_default();
+        let refusal = exercise.check_try(&submission).expect("it can be graded").refusal.unwrap_or_default();
         assert_eq!(!refusal.contains("commands may be given up to 1.000 s here"), is_allowed, "{refusal}");
     }
 }

@@ -1,6 +1,6 @@
 //! What an uploaded file holds. A submission is recognized by its bytes, whatever its name.
 
-use replicarium_course::{CourseSubmission, Provenance, SUBMISSION_SIZE_LIMIT_BYTES, Submission};
+use replicarium_course::{CourseSubmission, SUBMISSION_SIZE_LIMIT_BYTES, Submission};
 use replicarium_engine::text::quoted;
 use replicarium_scenario::decode_text;
 
@@ -25,7 +25,7 @@ const SIGNATURES: [(&[u8], &str); 10] = [
 ];
 
 pub enum Content {
-    Submission(Box<Submission>, Provenance),
+    Submission(Box<Submission>),
     Course(CourseSubmission),
     Code(Code),
     /// A submission with an error in it.
@@ -65,8 +65,8 @@ impl Content {
                 Err(error) => Self::Invalid(error.to_string()),
             };
         }
-        match Submission::read_with_provenance(name, &text) {
-            Ok((submission, provenance)) => Self::Submission(Box::new(submission), provenance),
+        match Submission::read(name, &text) {
+            Ok(submission) => Self::Submission(Box::new(submission)),
             Err(_) if Code::is_named(name) => match Code::read(&text) {
                 Some(code) => Self::Code(code),
                 None => {

@@ -85,7 +85,7 @@ impl Upload {
     /// The name that the student typed.
     pub fn typed_name(&self) -> Option<&str> {
         match &self.content {
-            Content::Submission(submission, _) => submission.name.as_deref(),
+            Content::Submission(submission) => submission.name.as_deref(),
             Content::Course(course) => course.name(),
             Content::Code(_) | Content::Invalid(_) | Content::Other(_) => None,
         }
@@ -94,7 +94,7 @@ impl Upload {
     /// The ID that the student typed for an assignment.
     pub fn typed_id(&self) -> Option<&str> {
         match &self.content {
-            Content::Submission(_, provenance) => provenance.student.as_deref(),
+            Content::Submission(submission) => submission.provenance.student.as_deref(),
             Content::Course(course) => course.student(),
             Content::Code(_) | Content::Invalid(_) | Content::Other(_) => None,
         }
@@ -103,7 +103,7 @@ impl Upload {
     /// The short names of the exercises that it says it answers.
     pub fn exercises(&self) -> Vec<&str> {
         match &self.content {
-            Content::Submission(submission, _) => vec![&submission.exercise],
+            Content::Submission(submission) => vec![&submission.exercise],
             Content::Course(course) => course.ids().collect(),
             Content::Code(code) => code.task.as_deref().into_iter().collect(),
             Content::Invalid(_) | Content::Other(_) => Vec::new(),

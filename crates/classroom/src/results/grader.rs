@@ -1,7 +1,7 @@
 //! Grades one student's files for one exercise.
 
 use anyhow::{Result, bail, ensure};
-use replicarium_course::{Attempt, Exercise, ExerciseError, Grading, Provenance, Secret, Submission, grade_with};
+use replicarium_course::{Attempt, Exercise, ExerciseError, Grading, Secret, Submission};
 use replicarium_engine::text::quoted;
 use replicarium_report::GradeReport;
 
@@ -137,8 +137,7 @@ impl Grader {
         let rank = |row: &Row| (row.has_passed(), row.status == Status::OutOfTime, row.grade.as_ref().map(share));
         let mut refusal: Option<String> = None;
         for answer in self.answers_in(upload) {
-            let row =
-                answer.and_then(|(submission, provenance)| self.submission(upload, &submission, &provenance, authors));
+            let row = answer.and_then(|submission| self.submission(upload, &submission, authors));
             let mut row = row.unwrap_or_else(|error| {
                 let is_out_of_time = matches!(error.downcast_ref(), Some(ExerciseError::OutOfTime));
                 let status = if is_out_of_time { Status::OutOfTime } else { Status::Ungradable };
@@ -161,7 +160,7 @@ impl Grader {
         best.unwrap_or_else(Row::missing)
     }
 
-    fn answers_in(&self, upload: &Upload) -> Vec<Result<(Submission, Provenance)>> {
+    fn answers_in(&self, upload: &Upload) -> Vec<Result<Submission>> {
         let Content::Course(course) = &upload.content else { return vec![self.answer_in(upload)] };
         let Some(name) = course.ids().find(|name| self.has_name(name)) else { return vec![self.answer_in(upload)] };
         let revision = |revision| self.revision(name, revision);
@@ -169,11 +168,11 @@ impl Grader {
         answers.take(ATTEMPTS_LIMIT).map(|answer| Ok(answer?)).collect()
     }
 
-    fn answer_in(&self, upload: &Upload) -> Result<(Submission, Provenance)> {
+    fn answer_in(&self, upload: &Upload) -> Result<Submission> {
         let file = upload.place.name();
         let id = self.id();
         match &upload.content {
-            Content::Submission(submission, provenance) => Ok((Submission::clone(submission), provenance.clone())),
+            Content::Submission(submission) => Ok(Submission::clone(submission)),
             Content::Course(course) => Ok(course.submission(file, self.revision(id, None))?),
             Content::Code(code) => {
                 let file = quoted(file);
@@ -182,27 +181,21 @@ impl Grader {
                     "{file} is code, but {id} is not a workshop task; submit the .toml file that Replicarium saved"
                 );
                 ensure!(self.accepts(upload), "{file} is named after another task; to grade it, name it {id}.js");
-                Ok((Submission::with_code(self.revision(id, None), &code.source), Provenance::default()))
+                Ok(Submission::with_code(self.revision(id, None), &code.source))
             }
             Content::Invalid(error) | Content::Other(error) => bail!("{error}"),
         }
     }
 
-    fn submission(
-        &self,
-        upload: &Upload,
-        submission: &Submission,
-        provenance: &Provenance,
-        authors: &[Student],
-    ) -> Result<Row> {
+    fn submission(&self, upload: &Upload, submission: &Submission, authors: &[Student]) -> Result<Row> {
         let exercise = self.revision(&submission.exercise, Some(submission.revision));
         submission.check_belongs(upload.place.name(), exercise)?;
-        let mut notes = self.rules.check(exercise, submission, provenance, authors)?;
+        let mut notes = self.rules.check(exercise, submission, authors)?;
         let current = self.exercises[0].revision;
         if exercise.revision != current {
             notes.push(format!("Graded against revision {}; the current revision is {current}.", exercise.revision));
         }
-        let (grade, review) = self.grade(exercise, submission, provenance)?;
+        let (grade, review) = self.grade(exercise, submission)?;
         if grade.passed {
             notes.extend(self.under_current_revision(exercise, submission));
         }
@@ -210,7 +203,7 @@ impl Grader {
         let is_found = grade.refusal.is_none() && grade.criteria.iter().any(|one| one.id == "search" && !one.passed);
         notes.extend((had_weaker_search && is_found).then(|| STRONGER_SEARCH.to_owned()));
         Ok(Row {
-            tries: provenance.tries,
+            tries: submission.provenance.tries,
             notes,
             review,
             fingerprint: integrity::fingerprint(submission),
@@ -225,7 +218,7 @@ impl Grader {
             return None;
         }
         let carried = Submission { revision: current.revision, ..submission.clone() };
-        let reason = match grade_with(current, &carried, &self.secret) {
+        let reason = match Grading::new(current, &carried, &self.secret).and_then(Grading::complete) {
             Ok(grade) => match (grade.refusal, grade.criteria.iter().find(|one| !one.passed)?) {
                 (Some(refusal), _) => refusal,
                 (None, missed) => format!("It misses {}. {}", quoted(&missed.title), missed.found),
@@ -241,17 +234,12 @@ impl Grader {
         ))
     }
 
-    fn grade(
-        &self,
-        exercise: &Exercise,
-        submission: &Submission,
-        provenance: &Provenance,
-    ) -> Result<(GradeReport, Review)> {
+    fn grade(&self, exercise: &Exercise, submission: &Submission) -> Result<(GradeReport, Review)> {
         let mut grading = Grading::new(exercise, submission, &self.secret)?.assessing(self.rules.is_assessment);
         while grading.step()?.is_some() {}
         let counterexamples = grading.take_counterexamples();
         let mut grade = grading.finish();
-        grade.check_streak(exercise, submission, provenance)?;
+        grade.check_streak(exercise, submission)?;
         let grade = GradeReport::from(&grade);
         let mut review = Review::default();
         if self.with_review && grade.refusal.is_none() {

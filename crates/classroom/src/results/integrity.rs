@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, bail, ensure};
-use replicarium_course::{Exercise, Provenance, Streak, Submission, assigned_seed};
+use replicarium_course::{Exercise, Streak, Submission, assigned_seed};
 use replicarium_engine::text::quoted;
 
 use crate::students::Student;
@@ -28,13 +28,7 @@ pub struct Rules {
 
 impl Rules {
     /// Rejects a submission that breaks a rule, or returns the notes for the teacher.
-    pub fn check(
-        &self,
-        exercise: &Exercise,
-        submission: &Submission,
-        provenance: &Provenance,
-        authors: &[Student],
-    ) -> Result<Vec<String>> {
+    pub fn check(&self, exercise: &Exercise, submission: &Submission, authors: &[Student]) -> Result<Vec<String>> {
         let mut notes = Vec::new();
         if let Some(least) = self.min_revision {
             let revision = submission.revision;
@@ -43,34 +37,29 @@ impl Rules {
                 "it was made for revision {revision}, and only revision {least} or later counts"
             );
         }
-        if provenance.follows_other_id {
+        if submission.provenance.follows_other_id {
             notes.push("Another student ID had tried this exercise in the same browser.".to_owned());
         }
         // The workshop has one variant and counts no tries, because checking the code is part of writing it.
         if exercise.is_workshop_task() && submission.seed == exercise.first_seed {
             return Ok(notes);
         }
-        if provenance.is_revealed {
+        if submission.provenance.is_revealed {
             ensure!(
                 !self.is_first_try_only,
                 "it is not a first try, because the page had already shown this variant's answers"
             );
             notes.push("Not a first try: the page had already shown this variant's answers.".to_owned());
         }
-        notes.extend(self.check_tries(exercise, submission, provenance)?);
+        notes.extend(self.check_tries(exercise, submission)?);
         if let Some(key) = &self.assignment_key {
-            notes.extend(check_variant(key, submission, provenance, authors)?);
+            notes.extend(check_variant(key, submission, authors)?);
         }
         Ok(notes)
     }
 
-    fn check_tries(
-        &self,
-        exercise: &Exercise,
-        submission: &Submission,
-        provenance: &Provenance,
-    ) -> Result<Option<String>> {
-        let Some(tries) = provenance.tries else {
+    fn check_tries(&self, exercise: &Exercise, submission: &Submission) -> Result<Option<String>> {
+        let Some(tries) = submission.provenance.tries else {
             let is_old = submission.predates_tries();
             let needs_tries = self.requires_tries || (self.is_first_try_only && !is_old);
             ensure!(!needs_tries, "it doesn't record its tries; solve the exercise again on the current page");
@@ -78,7 +67,7 @@ impl Rules {
             let note = if is_old { UNKNOWN_TRIES } else { DELETED_TRIES };
             return Ok(matters.then(|| note.to_owned()));
         };
-        if provenance.is_first_try() == Some(true) {
+        if submission.provenance.is_first_try() == Some(true) {
             return Ok(None);
         }
         ensure!(!self.is_first_try_only, "it is not a first try, but try {tries}");
@@ -88,21 +77,16 @@ impl Rules {
 
 /// The seed must come from an ID that the roster has for the student, or for any member of their group. Without one,
 /// only the ID that the student typed can be checked.
-fn check_variant(
-    key: &str,
-    submission: &Submission,
-    provenance: &Provenance,
-    authors: &[Student],
-) -> Result<Option<String>> {
+fn check_variant(key: &str, submission: &Submission, authors: &[Student]) -> Result<Option<String>> {
     // Grading checks that the streak leads from its first seed to the submission's.
-    let seed = provenance.streak.as_ref().map_or(submission.seed, Streak::first_seed);
+    let seed = submission.provenance.streak.as_ref().map_or(submission.seed, Streak::first_seed);
     let is_assigned_to = |id: &str| assigned_seed(key, id, &submission.exercise) == seed;
     let mut known: Vec<&str> = authors.iter().flat_map(|one| [one.id.as_str(), &one.login, &one.email]).collect();
     known.retain(|id| !id.is_empty());
     if known.iter().any(|id| is_assigned_to(id)) {
         return Ok(None);
     }
-    match provenance.student.as_deref().filter(|typed| is_assigned_to(typed)) {
+    match submission.provenance.student.as_deref().filter(|typed| is_assigned_to(typed)) {
         Some(typed) if known.is_empty() => Ok(Some(format!(
             "The variant is that of the typed ID {}, and no --roster confirms whose ID that is.",
             quoted(typed)

@@ -95,7 +95,7 @@ impl<'a> Clue<'a> {
 /// The words of a name, without the seed that the page writes after the exercise, as in `lose-an-ok-61.toml`.
 pub fn own_words(name: &str, upload: &Upload) -> Vec<String> {
     let mut words = names::words(name);
-    if let Content::Submission(submission, _) = &upload.content {
+    if let Content::Submission(submission) = &upload.content {
         let default = names::words(&format!("{}-{}", submission.exercise, submission.seed));
         if let Some(start) = words.windows(default.len()).position(|run| run == default) {
             words.remove(start + default.len() - 1);

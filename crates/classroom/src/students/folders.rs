@@ -73,7 +73,7 @@ enum Kind<'a> {
 impl<'a> Kind<'a> {
     fn from_upload(upload: &'a Upload) -> Option<Self> {
         match &upload.content {
-            Content::Submission(submission, _) => Some(Self::Submission(&submission.exercise)),
+            Content::Submission(submission) => Some(Self::Submission(&submission.exercise)),
             Content::Course(_) => Some(Self::Course),
             Content::Code(code) => code.task.as_deref().map(Self::Code),
             Content::Invalid(_) | Content::Other(_) => None,
@@ -88,7 +88,7 @@ fn has_default_name(upload: &Upload) -> bool {
     let id = upload.typed_id().unwrap_or_default();
     let is = |name: &str| stem == names::key(name) || stem == names::key(&format!("{name}-{id}"));
     match &upload.content {
-        Content::Submission(one, _) => is(&one.exercise) || is(&format!("{}-{}", one.exercise, one.seed)),
+        Content::Submission(one) => is(&one.exercise) || is(&format!("{}-{}", one.exercise, one.seed)),
         Content::Course(_) => is("replicarium-answers") || is("replicarium-progress"),
         Content::Code(code) => code.task.as_deref().is_some_and(is),
         Content::Invalid(_) | Content::Other(_) => false,

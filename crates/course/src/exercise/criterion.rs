@@ -4,7 +4,10 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::{counted, listed};
 use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Condition, Expectation, Override, RecoveryMeasure, Scenario, TimedCommand};
-use replicarium_session::analysis::Harm;
+use replicarium_session::analysis::{Harm, SearchFault, SearchSettings};
+
+use crate::exercise::depth::Depth;
+use crate::exercise::tolerance::{AfterWrite, Tolerance};
 
 /// One graded requirement of a challenge.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,9 +35,50 @@ pub struct Criterion {
     pub audit: Option<Audited>,
     /// The feedback if the criterion is missed. May be empty.
     pub because: String,
+    /// The criteria of which one must be met before this one earns points.
+    pub(crate) counts_with: Vec<String>,
+    /// The search that must not break the design.
+    pub(crate) search: Option<SearchSettings>,
+    pub(crate) tolerance: Option<Tolerance>,
+    pub(crate) depth: Depth,
+    /// At how many moments its commands are tried.
+    pub(crate) moments: u8,
+    /// Whether they are also tried at each request and each job of a backup.
+    pub(crate) worst_moment: bool,
 }
 
 impl Criterion {
+    /// Reduces it to [the partial checks](Depth::Partial).
+    pub(crate) fn make_partial(&mut self) {
+        self.depth = Depth::Partial;
+        if let Some(search) = &mut self.search {
+            search.runs_experiments = false;
+            // The search stalls disks only in its runs with a workload.
+            search.runs_loads = search.kinds.iter().flatten().any(|kind| *kind == SearchFault::Stall);
+        }
+        if let Some(Tolerance { after_write: Some(AfterWrite::WithLag(lag)), .. }) = &mut self.tolerance {
+            *lag = Depth::Partial.lag();
+        }
+    }
+
+    /// Whether [`Self::make_partial`] can affect it.
+    pub(crate) fn has_partial_check(&self) -> bool {
+        self.audit.is_some() || self.search.is_some() || self.tolerance.is_some()
+    }
+
+    /// If it holds from the start, when it earns its points among `all` criteria, as in "together with “…”".
+    pub(crate) fn condition_for_points(&self, all: &[Self]) -> String {
+        let named = all.iter().filter(|one| self.counts_with.contains(&one.id));
+        let titles: Vec<String> = named.map(|one| format!("“{}”", one.title)).collect();
+        match titles.len() {
+            0 if all.iter().any(|one| one.already && one.id != self.id) => {
+                "once the criteria that fail at the start are met".to_owned()
+            }
+            0 => "once the other criteria are met".to_owned(),
+            _ => format!("together with {}", titles.join(" or ")),
+        }
+    }
+
     /// The time of its first command, counted from when the learner enters.
     pub(crate) fn begins_at(&self) -> Span {
         self.commands.iter().map(|timed| timed.at.since(Time::ZERO)).min().unwrap_or_default()

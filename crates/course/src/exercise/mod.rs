@@ -6,17 +6,23 @@ pub(crate) mod attempt;
 pub(crate) mod criterion;
 pub(crate) mod depth;
 pub(crate) mod fact;
+pub(crate) mod lesson_plan;
 pub(crate) mod observation;
 pub(crate) mod overrides;
 pub(crate) mod question;
+pub(crate) mod tolerance;
 pub(crate) mod variant;
 
 use std::sync::Arc;
 
+use replicarium_engine::sim::ZoneId;
+use replicarium_engine::text::listed;
+use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use crate::exercise::allowed::{Allowed, Limits};
+use crate::exercise::allowed::{Allowed, Limits, NotAllowed};
 use crate::exercise::criterion::Criterion;
+use crate::exercise::lesson_plan::LessonPlan;
 use crate::exercise::observation::Observation;
 use crate::exercise::question::Question;
 
@@ -103,10 +109,18 @@ pub struct Exercise {
     pub happened: Vec<Question>,
     /// The explanation, in Markdown.
     pub explain: Option<String>,
+    /// The design that `explain` is about, if the file names it.
+    pub explained: Option<Arc<Scenario>>,
+    /// What its stage shows, and for a lesson where the run pauses and with which task it ends.
+    pub plan: LessonPlan,
     /// The challenge with which a lesson ends.
     pub challenge: Option<String>,
     /// A challenge's questions.
     pub questions: Vec<Question>,
+    /// The length of the streak that the file asks for.
+    pub stated_streak: Option<u32>,
+    /// The zones in which a learner may place the servers. Empty if any name is a zone.
+    pub zones: Vec<ZoneId>,
     /// The allowed settings and commands.
     pub allowed: Allowed,
     /// The limits on an attempt.
@@ -171,5 +185,51 @@ impl Exercise {
     pub fn maximum(&self) -> u32 {
         let questions: u32 = self.asked().map(|question| question.points).sum();
         questions + self.criteria.iter().map(|criterion| criterion.points).sum::<u32>()
+    }
+
+    /// When the first criterion that holds from the start earns its points.
+    #[must_use]
+    pub fn condition_for_points(&self) -> Option<String> {
+        let first = self.criteria.iter().find(|criterion| criterion.already)?;
+        Some(first.condition_for_points(&self.criteria))
+    }
+
+    /// The design that `explain` describes: that of `explained`, or else of the first solution.
+    #[must_use]
+    pub fn explained_design(&self) -> Option<Arc<Scenario>> {
+        self.explained.clone().or_else(|| self.varied(&self.solutions.first()?.overrides).ok())
+    }
+
+    /// Checks an attempt against `[allow]` and `[limits]`. `scenario` has the attempt's settings.
+    ///
+    /// # Errors
+    /// Names the first violation and the reason.
+    pub fn check_attempt(
+        &self,
+        scenario: &Scenario,
+        overrides: &[Override],
+        commands: &[TimedCommand],
+    ) -> Result<(), NotAllowed> {
+        self.allowed.check(self.limits, scenario, overrides, commands)?;
+        let zones = &self.zones;
+        let servers = &scenario.settings.servers;
+        if zones.is_empty() {
+            return Ok(());
+        }
+        let added = commands
+            .iter()
+            .filter_map(|timed| if let Command::AddServer { zone } = timed.command { zone } else { None });
+        if let Some(zone) = servers.iter().copied().chain(added).find(|zone| !zones.contains(zone)) {
+            let letters: Vec<char> = zones.iter().map(|zone| char::from(b'A' + zone.0)).collect();
+            return Err(NotAllowed(format!("there is no {zone}; the zones here are {}", listed(&letters))));
+        }
+        let count = self.scenario.settings.servers.len();
+        if servers.len() != count && !self.allowed.allows_setting("cluster.servers") {
+            return Err(NotAllowed(format!(
+                "each of the {count} servers needs a zone, but {} are listed",
+                servers.len()
+            )));
+        }
+        Ok(())
     }
 }

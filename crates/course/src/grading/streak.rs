@@ -2,7 +2,7 @@
 
 use crate::error::ExerciseError;
 use crate::exercise::Exercise;
-use crate::grading::grade::{Grade, grade, grade_with};
+use crate::grading::grade::{Grade, Grading};
 use crate::grading::secret::Secret;
 use crate::questions::guessing::GUESSES;
 use crate::questions::streak::Streak;
@@ -73,13 +73,9 @@ impl Grade {
     ///
     /// # Errors
     /// If the streak doesn't lead to the submission, or as [`Submission::check_release`].
-    pub fn check_streak(
-        &mut self,
-        exercise: &Exercise,
-        submission: &Submission,
-        provenance: &Provenance,
-    ) -> Result<(), ExerciseError> {
-        submission.check_release(exercise, provenance)?;
+    pub fn check_streak(&mut self, exercise: &Exercise, submission: &Submission) -> Result<(), ExerciseError> {
+        submission.check_release(exercise)?;
+        let provenance = &submission.provenance;
         let mut earlier = Vec::new();
         if let Some(streak) = &provenance.streak {
             if streak.answered() > GUESSES || !streak.ends_with(exercise, submission) {
@@ -97,7 +93,7 @@ impl Grade {
         while let Some(before) = earlier.pop()
             && (1..needed).contains(&length)
         {
-            if !grade(exercise, &before)?.passed {
+            if !exercise.check_try(&before)?.passed {
                 break;
             }
             length += 1;
@@ -107,17 +103,12 @@ impl Grade {
     }
 }
 
-/// Grades a submission together with its streak.
+/// Grades a submission together with its streak, also under the secret seeds. `exercise` may be in any variant.
 ///
 /// # Errors
-/// As [`grade`] and [`Grade::check_streak`].
-pub fn grade_with_provenance(
-    exercise: &Exercise,
-    submission: &Submission,
-    provenance: &Provenance,
-    secret: &Secret,
-) -> Result<Grade, ExerciseError> {
-    let mut graded = grade_with(exercise, submission, secret)?;
-    graded.check_streak(exercise, submission, provenance)?;
+/// As [`Grading::new`] and [`Grade::check_streak`].
+pub fn grade(exercise: &Exercise, submission: &Submission, secret: &Secret) -> Result<Grade, ExerciseError> {
+    let mut graded = Grading::new(exercise, submission, secret)?.complete()?;
+    graded.check_streak(exercise, submission)?;
     Ok(graded)
 }

@@ -10,9 +10,7 @@ use replicarium_scenario::embedding::{ExpectForm, Problem};
 use replicarium_scenario::{Condition, Expectation, Scenario};
 use replicarium_session::command_label;
 
-use super::goal::Goal;
-use super::practice::{Caption, Practice, PracticeAction};
-use super::{Details, LessonPlan, Pause};
+use crate::exercise::lesson_plan::{Caption, Details, Goal, LessonPlan, Pause, Practice, PracticeAction};
 use crate::exercise::overrides::set;
 use crate::exercise::{Exercise, Kind};
 use crate::format::fields::{ReadError, all, at_most, check_text, commands, expectations, overrides};

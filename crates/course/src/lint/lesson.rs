@@ -4,7 +4,7 @@ use replicarium_engine::text::quoted;
 use replicarium_session::Fulfilment;
 
 use crate::exercise::attempt::Attempt;
-use crate::lesson::{LessonPlan, Practice};
+use crate::exercise::lesson_plan::{LessonPlan, Practice};
 use crate::lint::findings::{Complaint, Findings};
 
 /// How many sequences of moves are tried to solve a task.

@@ -5,8 +5,8 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_scenario::{Condition, Counted, Override, modern_key, parse_span};
 
-use crate::criteria::tolerance::Tolerance;
 use crate::exercise::criterion::{Criterion, Seeds};
+use crate::exercise::tolerance::Tolerance;
 use crate::exercise::{Exercise, Trial};
 
 /// The maximum number of neighbouring designs that are graded.
@@ -85,9 +85,7 @@ fn stepped(value: &str, step: usize) -> Option<String> {
 /// design must meet those about durability; on the others, some design always passes narrowly.
 pub(crate) fn under_more_seeds(exercise: &Exercise, is_solution: bool) -> Exercise {
     let mut wider = exercise.clone();
-    let rubric = exercise.rubric();
-    let keeps_data =
-        |criterion: &Criterion| rubric.rules(&criterion.id).tolerance.as_ref().is_some_and(Tolerance::keeps_data);
+    let keeps_data = |criterion: &Criterion| criterion.tolerance.as_ref().is_some_and(Tolerance::keeps_data);
     wider.criteria.retain(|criterion| {
         is_about_durability(criterion) || keeps_data(criterion) || (is_solution && criterion.seeds.is_some())
     });

@@ -82,7 +82,7 @@ impl Standing {
 
     /// The submission of the latest try at this revision's questions that counted.
     #[must_use]
-    pub fn latest_submission(&self, exercise: &Exercise) -> Option<(Submission, Provenance)> {
+    pub fn latest_submission(&self, exercise: &Exercise) -> Option<Submission> {
         self.submission(&exercise.id, self.latest(exercise)?, Some(exercise)).ok()
     }
 }
@@ -190,7 +190,7 @@ impl Progress {
             follows_other_id: new.follows_other_id,
             ..Provenance::default()
         };
-        let text = submission.text_with_provenance(&provenance)?;
+        let text = Submission { provenance, ..submission.clone() }.saved_text()?;
         let record = self.record_mut(&exercise.id, &learner.owner());
         record.is_done |= grade.passed;
         record.add([GradedTry {

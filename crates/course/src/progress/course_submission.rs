@@ -7,7 +7,7 @@ use replicarium_scenario::{ScenarioError, ScenarioPlace};
 use super::{GradedTry, Learner, Standing, StoredProgress};
 use crate::error::ExerciseError;
 use crate::exercise::Exercise;
-use crate::submission::{NAME_LIMIT_CHARACTERS, Provenance, Submission};
+use crate::submission::{NAME_LIMIT_CHARACTERS, Submission};
 
 /// The answers in a progress file. The scores in that file only say which answer to grade first.
 #[derive(Clone, Debug)]
@@ -84,7 +84,7 @@ impl CourseSubmission {
     ///
     /// # Errors
     /// If it has no answer to the exercise, or a damaged one.
-    pub fn submission(&self, file: &str, exercise: &Exercise) -> Result<(Submission, Provenance), ExerciseError> {
+    pub fn submission(&self, file: &str, exercise: &Exercise) -> Result<Submission, ExerciseError> {
         self.submissions(file, &exercise.id, &|_| exercise).next().unwrap_or_else(|| {
             let others = self.ids().take(3).collect::<Vec<_>>().join(", ");
             let found = if others.is_empty() { String::new() } else { format!(", although the file answers {others}") };
@@ -101,7 +101,7 @@ impl CourseSubmission {
         file: &'a str,
         id: &str,
         revision: &'a dyn Fn(Option<u32>) -> &'a Exercise,
-    ) -> impl Iterator<Item = Result<(Submission, Provenance), ExerciseError>> + use<'a> {
+    ) -> impl Iterator<Item = Result<Submission, ExerciseError>> + use<'a> {
         self.answered.get(id).into_iter().flat_map(move |standing| {
             let submission = move |one: &GradedTry| standing.submission(file, one, Some(revision(one.revision())));
             standing.answers().map(submission)

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::register::Register;
 use super::{Learner, Progress};
-use crate::submission::{Provenance, Submission};
+use crate::submission::Submission;
 
 impl Progress {
     /// What the student has done at these exercises. Outside an assignment it has no name and no ID, because those may
@@ -38,6 +38,8 @@ impl Progress {
 /// The text of a submission without its name and student ID. `None` if it can't be read.
 #[must_use]
 pub fn anonymous_submission(text: &str) -> Option<String> {
-    let (submission, provenance) = Submission::read_with_provenance("submission.toml", text).ok()?;
-    Submission { name: None, ..submission }.text_with_provenance(&Provenance { student: None, ..provenance })
+    let mut submission = Submission::read("submission.toml", text).ok()?;
+    submission.name = None;
+    submission.provenance.student = None;
+    submission.saved_text()
 }

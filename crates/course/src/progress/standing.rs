@@ -180,17 +180,16 @@ impl Standing {
         file: &str,
         one: &GradedTry,
         exercise: Option<&Exercise>,
-    ) -> Result<(Submission, Provenance), ExerciseError> {
+    ) -> Result<Submission, ExerciseError> {
         let id = &self.id;
         let error = |problem: &str| ExerciseError::Foreign {
             file: file.to_owned(),
             message: format!("the answer to {id} {problem}; open the exercise, and save the file again"),
         };
-        let mut provenance = self.provenance_of(one);
         let mut submission = if let Some(text) = &one.submission {
-            let (submission, own) = Submission::read_with_provenance(&format!("the answer to {id} in {file}"), text)?;
+            let mut submission = Submission::read(&format!("the answer to {id} in {file}"), text)?;
             let delay = u32::from(self.is_from_later_start(one));
-            provenance = Provenance { tries: own.tries.map(|tries| tries.saturating_add(delay)), ..own };
+            submission.provenance.tries = submission.provenance.tries.map(|tries| tries.saturating_add(delay));
             submission
         } else {
             let revision = one.revision.ok_or_else(|| error("doesn't name its revision"))?;
@@ -210,18 +209,20 @@ impl Standing {
                 overrides: Vec::new(),
                 commands: Vec::new(),
                 answers: one.streak.as_ref().and_then(|streak| streak.answers.last()).unwrap_or(&one.answers).clone(),
+                provenance: self.provenance_of(one),
             };
             if one.streak.is_some() { submission } else { submission.dated_before_tries() }
         };
         submission.name.clone_from(&self.name);
-        provenance.student = provenance.student.or_else(|| self.learner.student().map(str::to_owned));
+        let provenance = &mut submission.provenance;
+        provenance.student = provenance.student.take().or_else(|| self.learner.student().map(str::to_owned));
         provenance.follows_other_id |= one.follows_other_id;
-        Ok((submission, provenance))
+        Ok(submission)
     }
 
     /// The submission that gives the mark. `None` without an answer, or if only the whole progress can hold it.
     #[must_use]
-    pub fn best_submission(&self, exercise: Option<&Exercise>) -> Option<(Submission, Provenance)> {
+    pub fn best_submission(&self, exercise: Option<&Exercise>) -> Option<Submission> {
         let best = self.answers().next()?;
         let exercise = exercise.filter(|exercise| Some(exercise.revision) == best.revision);
         self.submission(&self.id, best, exercise).ok()

@@ -148,7 +148,7 @@ impl ExerciseForm {
     fn latest_try(&self) -> GradedTry {
         let provenance = crate::Provenance { tries: Some(self.tries).filter(|tries| *tries > 0), ..Default::default() };
         let read = Submission::read("attempt.toml", &self.attempt).ok();
-        let text = read.and_then(|submission| submission.text_with_provenance(&provenance));
+        let text = read.and_then(|submission| Submission { provenance, ..submission }.saved_text());
         let score = self.stored_score().or(self.done.then_some(Score::FULL)).filter(|_| self.tries <= 1);
         graded_try(text.as_deref().unwrap_or(&self.attempt), score)
     }
@@ -169,11 +169,11 @@ impl ExerciseForm {
 /// A damaged text is kept too, so that `grade` can say what is wrong with it.
 pub(super) fn graded_try(text: &str, score: Option<Score>) -> GradedTry {
     let mut one = GradedTry { score, submission: Some(text.to_owned()), ..GradedTry::default() };
-    if let Ok((submission, provenance)) = Submission::read_with_provenance("best.toml", text) {
-        let first_seed = provenance.streak.map_or(submission.seed, |streak| streak.first_seed());
+    if let Ok(submission) = Submission::read("best.toml", text) {
+        let first_seed = submission.provenance.streak.as_ref().map_or(submission.seed, Streak::first_seed);
         one.revision = Some(submission.revision);
         one.seed = submission.code().is_none().then_some(first_seed);
-        one.number = provenance.tries.unwrap_or(0);
+        one.number = submission.provenance.tries.unwrap_or(0);
     }
     one
 }

@@ -56,7 +56,7 @@ impl Exercise {
     pub fn streak(&self) -> Option<u32> {
         let has_streak = matches!(self.kind, Kind::Diagnose | Kind::Order)
             && Choices::new(&self.file, &self.source).combinations() >= VARIANTS_MIN;
-        has_streak.then(|| self.rubric().streak.unwrap_or_else(|| needed_streak(uniform_chance(self))))
+        has_streak.then(|| self.stated_streak.unwrap_or_else(|| needed_streak(uniform_chance(self))))
     }
 
     /// The seeds of the sequence that begins with `first`.

@@ -49,6 +49,8 @@ pub struct Submission {
     pub commands: Vec<TimedCommand>,
     /// The answers, by the short name of their question.
     pub answers: BTreeMap<String, String>,
+    /// How it was made.
+    pub provenance: Provenance,
 }
 
 /// What a submission says about how it was made.
@@ -111,6 +113,7 @@ impl Submission {
             overrides: Vec::new(),
             commands: Vec::new(),
             answers: BTreeMap::new(),
+            provenance: Provenance::default(),
         }
     }
 
@@ -126,14 +129,6 @@ impl Submission {
     /// # Errors
     /// If it is too big, is not valid TOML, has a missing, unknown or invalid field, or was edited after it was saved.
     pub fn read(file: &str, source: &str) -> Result<Self, ExerciseError> {
-        Self::read_with_provenance(file, source).map(|(submission, _)| submission)
-    }
-
-    /// Reads a submission, and what it says about how it was made.
-    ///
-    /// # Errors
-    /// As [`Self::read`].
-    pub fn read_with_provenance(file: &str, source: &str) -> Result<(Self, Provenance), ExerciseError> {
         let size = source.len();
         let limit = SUBMISSION_SIZE_LIMIT_BYTES;
         if size > limit {
@@ -167,23 +162,23 @@ impl Submission {
             overrides: fields::overrides("set", &form.set).map_err(locate)?,
             commands: fields::commands("at", &form.at).map_err(locate)?,
             answers: form.answers,
-        };
-        let provenance = Provenance {
-            student: form.student,
-            is_revealed: form.revealed,
-            tries: form.tries.map(|tries| tries.0),
-            streak: form.streak,
-            follows_other_id: form.follows_other_id,
-            lacks_checksum: form.checksum.is_none(),
+            provenance: Provenance {
+                student: form.student,
+                is_revealed: form.revealed,
+                tries: form.tries.map(|tries| tries.0),
+                streak: form.streak,
+                follows_other_id: form.follows_other_id,
+                lacks_checksum: form.checksum.is_none(),
+            },
         };
         // Only the page writes both of these, and it always adds a checksum.
-        if form.checks.is_some() && provenance.tries.is_some() && provenance.lacks_checksum {
+        if form.checks.is_some() && form.tries.is_some() && form.checksum.is_none() {
             return Err(locate(checksum::edited()));
         }
-        if form.checks.is_none() && submission.may_be_from_earlier_page(&provenance) {
+        if form.checks.is_none() && submission.may_be_from_earlier_page() {
             submission.depth = Depth::Partial;
         }
-        Ok((submission, provenance))
+        Ok(submission)
     }
 
     /// A one-line warning if it was made with another engine version. It is still graded.
@@ -201,7 +196,10 @@ impl Submission {
     /// Whether both have the same variant, settings, commands and answers, whichever release saved them.
     #[must_use]
     pub fn is_same_try(&self, other: &Self) -> bool {
-        Self { name: other.name.clone(), engine: other.engine.clone(), depth: other.depth, ..self.clone() } == *other
+        (&self.exercise, self.revision, self.seed) == (&other.exercise, other.revision, other.seed)
+            && self.overrides == other.overrides
+            && self.commands == other.commands
+            && self.answers == other.answers
     }
 
     /// Checks that it was made for this exercise.
@@ -231,7 +229,7 @@ impl Submission {
         Ok(())
     }
 
-    /// Formats the submission for [`Self::read`]. `None` if a command can't be written in the format, such as random
+    /// Formats the attempt for [`Self::read`], without its provenance. `None` if a command can't be written in the format, such as random
     /// faults started by hand.
     #[must_use]
     pub fn text(&self) -> Option<String> {
@@ -240,8 +238,8 @@ impl Submission {
 
     /// The file to hand in, which adds the provenance and a checksum to [`Self::text`].
     #[must_use]
-    pub fn text_with_provenance(&self, provenance: &Provenance) -> Option<String> {
-        self.fields_text(provenance).map(with_checksum)
+    pub fn saved_text(&self) -> Option<String> {
+        self.fields_text(&self.provenance).map(with_checksum)
     }
 
     fn fields_text(&self, provenance: &Provenance) -> Option<String> {
@@ -340,7 +338,7 @@ mod tests {
         let questions = exercise.predict.iter().chain(exercise.asked());
         submission.answers = questions.map(|question| (question.id.clone(), "a".to_owned())).collect();
         let read =
-            |submission: &Submission| Submission::read("a.toml", &submission.text().expect("it has no commands"));
+            |submission: &Submission| Submission::read("a.toml", &submission.saved_text().expect("it has no commands"));
         assert_eq!(read(&submission).as_ref(), Ok(&submission));
 
         submission.answers.insert("extra".to_owned(), "a".to_owned());

@@ -5,7 +5,7 @@ use replicarium_session::ENGINE_VERSION;
 
 use crate::error::ExerciseError;
 use crate::exercise::Exercise;
-use crate::submission::{Provenance, Submission};
+use crate::submission::Submission;
 
 /// The engine of the last release that recorded no tries. Those before it had no digest in their version.
 const ENGINE_BEFORE_TRIES: &str = "0.1.0+cbb45abf";
@@ -32,14 +32,16 @@ impl Submission {
     ///
     /// # Errors
     /// If the revision was replaced before that engine, or if it needs a streak and is newer than that engine.
-    pub fn check_release(&self, exercise: &Exercise, provenance: &Provenance) -> Result<(), ExerciseError> {
-        if !provenance.lacks_checksum {
+    pub fn check_release(&self, exercise: &Exercise) -> Result<(), ExerciseError> {
+        if !self.provenance.lacks_checksum {
             return Ok(());
         }
         let was_replaced = exercise.last_engine.as_ref().is_some_and(|last| self.is_newer_than(last));
         // Version 2 of the format came after the streaks.
-        let skips_streak =
-            exercise.version > 1 && provenance.tries.is_none() && self.predates_tries() && exercise.streak().is_some();
+        let skips_streak = exercise.version > 1
+            && self.provenance.tries.is_none()
+            && self.predates_tries()
+            && exercise.streak().is_some();
         if !was_replaced && !skips_streak {
             return Ok(());
         }
@@ -53,8 +55,8 @@ impl Submission {
     }
 
     /// Whether the page of an earlier release can have saved it. Otherwise it is a new try that a program has written.
-    pub(super) fn may_be_from_earlier_page(&self, provenance: &Provenance) -> bool {
-        provenance.tries.is_some() || self.code().is_some() || !self.is_newer_than(ENGINE_BEFORE_PROGRESS_2)
+    pub(super) fn may_be_from_earlier_page(&self) -> bool {
+        self.provenance.tries.is_some() || self.code().is_some() || !self.is_newer_than(ENGINE_BEFORE_PROGRESS_2)
     }
 
     fn is_newer_than(&self, engine: &str) -> bool {

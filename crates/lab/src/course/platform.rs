@@ -78,7 +78,7 @@ impl Report {
             let standing = progress.standing(learner, id);
             report.tries.insert(id.to_owned(), standing.tries());
             let best = standing.best_submission(None);
-            report.submissions.extend(best.and_then(|(best, provenance)| best.text_with_provenance(&provenance)));
+            report.submissions.extend(best.and_then(|best| best.saved_text()));
         }
         Some(report)
     }

@@ -2,7 +2,7 @@
 
 use gloo::events::EventListener;
 use replicarium_course::progress::Standing;
-use replicarium_course::{CriterionGrade, Entry, Exercise, Grade};
+use replicarium_course::{CriterionGrade, Entry, Exercise, Finding, Grade, Remark};
 use serde::Deserialize;
 use wasm_bindgen::JsCast as _;
 use web_sys::CustomEvent;
@@ -38,6 +38,7 @@ impl Checked {
             maximum: criterion.points,
             passed: result.passed,
             feedback: result.advice,
+            finding: Finding::from_iter([Remark::check(&result.found)]),
             found: result.found,
         });
         Grade {
@@ -99,7 +100,7 @@ pub(crate) fn WorkshopTask(props: &Props) -> Html {
         || "Your code counts once you press “Try to break it”.".to_owned(),
         |score| format!("Your best code has {score}, and counts for the course."),
     );
-    let code = standing.best_submission(None).and_then(|(best, _)| best.code());
+    let code = standing.best_submission(None).and_then(|best| best.code());
     let query = frame_query();
     html! {
         <div class="page on-lesson">

@@ -10,7 +10,7 @@ use replicarium_course::{
 use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Condition, Scenario, TimedCommand};
 use replicarium_session::Session;
-use replicarium_session::analysis::{Audit, time_to_settle};
+use replicarium_session::analysis::{Audit, AuditSettings, time_to_settle};
 
 /// How far a run advances in one step.
 const SLICE: Span = Span::from_millis(200);
@@ -57,7 +57,7 @@ pub(super) struct Work {
 enum Job {
     Run(Box<Runs>),
     Settle(Box<Settling>),
-    Audit { exercise: Box<Exercise>, running: Option<Box<Running>>, audit: Option<Box<Audit>> },
+    Audit { running: Option<Box<Running>>, audit: Option<Box<Audit>> },
     Lint(Option<Box<Linting>>),
     Near { exercise: Box<Exercise>, tries: Vec<Trial>, grading: Option<Box<Grading>>, found: Vec<Tried> },
 }
@@ -121,11 +121,7 @@ impl Work {
 
     /// Tries every single fault at the end of the run.
     pub(super) fn audit(exercise: &Exercise) -> Self {
-        Self::new(Job::Audit {
-            exercise: Box::new(exercise.clone()),
-            running: Some(Box::new(with_solution(exercise))),
-            audit: None,
-        })
+        Self::new(Job::Audit { running: Some(Box::new(with_solution(exercise))), audit: None })
     }
 
     pub(super) fn lint(exercise: Exercise, is_known: &dyn Fn(&str) -> bool) -> Self {
@@ -167,11 +163,14 @@ impl Work {
                 None
             }
             Job::Settle(settling) => settling.step().map(Found::Known),
-            Job::Audit { exercise, running, audit } => {
+            Job::Audit { running, audit } => {
                 if let Some(one) = running {
                     if !one.step() {
                         let attempt = running.take()?.finish();
-                        *audit = Some(Box::new(exercise.begin_audit(&attempt.session)));
+                        *audit = Some(Box::new(Audit::new(
+                            &attempt.session,
+                            AuditSettings { pairs: false, ..AuditSettings::default() },
+                        )));
                     }
                     return None;
                 }
@@ -192,7 +191,7 @@ impl Work {
                 let begin = || {
                     Grading::new(exercise, &Submission::from_exercise(exercise, Some(one)), &Secret::default())
                         .ok()
-                        .map(Box::new)
+                        .map(|grading| Box::new(grading.without_causes()))
                 };
                 let graded = match grading.take().or_else(begin) {
                     None => None,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_course::progress::{Draft, Learner, Progress, StoredProgress};
-use replicarium_course::{BUILT_IN, Exercise, Submission, grade};
+use replicarium_course::{BUILT_IN, Exercise, Submission};
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session};
 use replicarium_table::opening::finish;
@@ -175,8 +175,8 @@ fn the_marks_in_a_released_browser_are_earned_again_after_a_rewording() {
         let (_, source) = BUILT_IN.iter().find(|(known, _)| *known == id).unwrap();
         let standing = progress.standing(&Learner::default(), id);
         let after = exercise(id, &reworded(source));
-        let (submission, _) = standing.best_submission(Some(&after)).unwrap();
+        let submission = standing.best_submission(Some(&after)).unwrap();
         let after = after.drawn(submission.seed).unwrap();
-        assert!(standing.has_passed() && grade(&after, &submission).unwrap().passed, "{id}");
+        assert!(standing.has_passed() && after.check_try(&submission).unwrap().passed, "{id}");
     }
 }

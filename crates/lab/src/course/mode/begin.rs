@@ -29,7 +29,7 @@ pub(super) enum InitialState {
     /// The attempt from before a restart.
     Discarded(Box<Draft>),
     /// A submission from a file.
-    Submitted(Submission),
+    Submitted(Box<Submission>),
 }
 
 impl CourseState {
@@ -42,8 +42,8 @@ impl CourseState {
         let mut attempt = None;
         match (initial, standing.draft()) {
             (InitialState::Submitted(submission), _) => {
-                attempt = Some(submission.clone());
-                opened.review(submission);
+                attempt = Some(Submission::clone(&submission));
+                opened.review(*submission);
             }
             (InitialState::Saved, Some(draft)) => {
                 opened.restore(draft);
@@ -145,7 +145,9 @@ fn resume(opened: &Opened, attempt: Option<Submission>) -> (Opening, Option<Comm
 
 /// The history of an exercise's whole run, if the exercise shows it.
 fn history(exercise: &Exercise) -> Option<Picture> {
-    exercise.lesson_plan().ok().filter(|plan| plan.details.shows_history && exercise.kind.is_of_questions())?;
+    if !exercise.plan.details.shows_history || !exercise.kind.is_of_questions() {
+        return None;
+    }
     let session = Attempt::run(&exercise.scenario, exercise.seed, &[]).session;
     let judged = labelled_history(&session, &session.view());
     Some(Picture::new(&judged.history, judged.report.worst_key()?, &View::default()))

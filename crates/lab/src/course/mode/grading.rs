@@ -1,7 +1,7 @@
 //! Grades an attempt in slices.
 
 use replicarium_course::progress::anonymous_submission;
-use replicarium_course::{Deciding, Grade, Grading, Secret, Submission, grade};
+use replicarium_course::{Deciding, Grade, Grading, Secret, Submission};
 use replicarium_report::GradeReport;
 use replicarium_session::Session;
 use serde::Serialize;
@@ -114,7 +114,7 @@ impl CourseState {
         opened.is_regrade |= ungraded.is_some() && opened.standing.is_latest(&exercise, &opened.answered());
         let is_regrade = opened.is_regrade;
         if let Some(earlier) = ungraded.filter(|ungraded| *ungraded != opened.answered() || !is_regrade)
-            && let Ok(mut grade) = grade(&exercise, &earlier)
+            && let Ok(mut grade) = exercise.check_try(&earlier)
         {
             self.change_progress(|progress, learner, _| {
                 progress.grade_answers(learner, &exercise, &earlier, &mut grade);
@@ -192,7 +192,7 @@ impl CourseState {
                 !opened.counting.is_practice && (!opened.is_regrade || opened.standing.ungraded(&exercise).is_some());
             self.change_progress(|progress, learner, _| progress.grade_answers(learner, &exercise, submission, grade));
             let latest = self.standing(&exercise.id).latest_submission(&exercise);
-            is_new.then(|| latest.and_then(|(latest, provenance)| latest.text_with_provenance(&provenance)))?
+            is_new.then(|| latest.and_then(|latest| latest.saved_text()))?
         } else if opened.is_regrade {
             self.change_progress(|progress, learner, _| progress.regrade_attempt(learner, submission, grade));
             return None;

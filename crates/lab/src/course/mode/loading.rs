@@ -7,7 +7,7 @@ use replicarium_session::Session;
 use super::MAP_HEADING;
 use super::begin::InitialState;
 use super::grading::GRADER;
-use super::state::{CourseState, SubmissionFile};
+use super::state::CourseState;
 use super::view::CHALLENGE;
 use crate::act::Act;
 use crate::act::course::LoadedCourse;
@@ -65,10 +65,10 @@ impl CourseState {
         if self.loading_id.as_deref() != Some(id) {
             return;
         }
-        let submitted = self.submitted.take().filter(|file| file.submission.exercise == id);
+        let submitted = self.submitted.take().filter(|submission| submission.exercise == id);
         let is_revision = std::mem::take(&mut self.is_loading_revision);
         let result = result.map_err(|failure| match &submitted {
-            Some(SubmissionFile { submission, .. }) if is_revision => failure.map_message(|error| {
+            Some(submission) if is_revision => failure.map_message(|error| {
                 format!("the submission was made for revision {}, and {error}", submission.revision)
             }),
             _ => failure,
@@ -76,9 +76,7 @@ impl CourseState {
         let read = result.and_then(|text| Exercise::parse(&format!("{id}.toml"), &text).map_err(LoadError::from));
         let learner = self.stored_learner();
         match (&read, &submitted) {
-            (Ok(exercise), Some(SubmissionFile { submission, .. }))
-                if submission.revision < exercise.revision && !is_revision =>
-            {
+            (Ok(exercise), Some(submission)) if submission.revision < exercise.revision && !is_revision => {
                 let name = revision_name(id, submission.revision);
                 self.submitted = submitted;
                 self.is_loading_revision = true;
@@ -101,9 +99,9 @@ impl CourseState {
         }
         let drawn = read.and_then(|exercise| {
             let seed = match &submitted {
-                Some(SubmissionFile { submission, provenance }) => submission
+                Some(submission) => submission
                     .check_belongs("the submission", &exercise)
-                    .and_then(|()| submission.check_release(&exercise, provenance))
+                    .and_then(|()| submission.check_release(&exercise))
                     .map(|()| submission.seed),
                 None => Ok(assignment::seed(&exercise, &self.progress.standing(&learner, id))),
             };
@@ -113,7 +111,7 @@ impl CourseState {
             Ok(exercise) => {
                 self.error = None;
                 let initial = match submitted {
-                    Some(file) => InitialState::Submitted(file.submission),
+                    Some(submission) => InitialState::Submitted(Box::new(submission)),
                     None if abandoned::take(id) => InitialState::Fresh,
                     None => InitialState::Saved,
                 };

@@ -224,7 +224,7 @@ impl CourseMode {
 
     /// Restores a submission's exercise as it was submitted, and grades it again.
     fn open_submission(&mut self, file: &str, text: &str, session: &Session, out: &mut Effects) {
-        let (submission, provenance) = match Submission::read_with_provenance(file, text) {
+        let submission = match Submission::read(file, text) {
             Ok(read) => read,
             Err(error) => {
                 update::request(Retry::Choice);
@@ -233,7 +233,7 @@ impl CourseMode {
         };
         let to = address(Some(&submission.exercise));
         out.push(Effect::HideDialog);
-        self.enter(false, session, out).submitted = Some(state::SubmissionFile { submission, provenance });
+        self.enter(false, session, out).submitted = Some(submission);
         if dom::fragment() == to.trim_start_matches('#') {
             out.send(Act::HashChanged);
         } else {

@@ -125,8 +125,8 @@ impl CourseState {
             });
         }
         let best = opened.standing.best_submission(Some(exercise));
-        let Some((submission, text)) = best.and_then(|(best, provenance)| {
-            let text = best.text_with_provenance(&provenance)?;
+        let Some((submission, text)) = best.and_then(|best| {
+            let text = best.saved_text()?;
             Some((best, text))
         }) else {
             // Only `grade` has the earlier revision from which such an answer's variant follows.

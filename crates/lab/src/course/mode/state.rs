@@ -1,7 +1,7 @@
 //! The state of the course: its map, the student's progress, and which exercise is open.
 
 use replicarium_course::progress::{Draft, Progress};
-use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Kind, Outline, Provenance, Submission};
+use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Kind, Outline, Submission};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 
@@ -16,12 +16,6 @@ use crate::labels::Shared;
 pub(super) struct StartingExercise {
     pub(super) opened: Opened,
     pub(super) last_command: Option<Command>,
-}
-
-/// The content of a submission's file.
-pub(super) struct SubmissionFile {
-    pub(super) submission: Submission,
-    pub(super) provenance: Provenance,
 }
 
 /// The course, while it is open.
@@ -57,7 +51,7 @@ pub(super) struct CourseState {
     /// The last lesson opened. Its challenge links to the following lesson.
     pub(super) lesson: Option<String>,
     /// A submission whose exercise is still loading.
-    pub(super) submitted: Option<SubmissionFile>,
+    pub(super) submitted: Option<Submission>,
     /// The exercise whose text is loading.
     pub(super) loading_id: Option<String>,
     pub(super) is_loading_revision: bool,

@@ -1,4 +1,4 @@
-use replicarium_course::{Exercise, Field, Kind, Submission, grade};
+use replicarium_course::{Exercise, Field, Kind, Submission};
 use replicarium_engine::sim::{Content, Time};
 use replicarium_player::privacy::disk_files;
 use replicarium_player::view::run_controls::UndoStep;
@@ -67,7 +67,7 @@ fn build(commands: &[&str]) -> Teacher {
 /// The score of a learner who gives these commands at once.
 fn score(copy: &Exercise, commands: &[&str]) -> u32 {
     let at_once = |text: &&str| TimedCommand { at: Time::ZERO, command: command_from_text(text, 1).unwrap() };
-    grade(copy, &Submission { commands: commands.iter().map(at_once).collect(), ..Submission::new(copy) })
+    copy.check_try(&Submission { commands: commands.iter().map(at_once).collect(), ..Submission::new(copy) })
         .unwrap()
         .score
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use rand_core::{Rng as _, SeedableRng as _};
 use rand_pcg::Pcg64;
-use replicarium_course::{Attempt, Exercise, Kind, Submission, grade};
+use replicarium_course::{Attempt, Exercise, Kind, Submission};
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::Command;
 use replicarium_player::view::run_controls::UndoStep;
@@ -251,7 +251,7 @@ fn typed_lines(file: &str) -> Vec<&str> {
 }
 
 fn check_copy(copy: &Exercise, full: &Exercise) -> Result<(), String> {
-    let graded = |submission| grade(copy, &submission).map_err(|error| error.to_string());
+    let graded = |submission| copy.check_try(&submission).map_err(|error| error.to_string());
     ensure(!copy.source.contains(PRIVATE) && copy.solutions.is_empty(), "the copy has the teacher's notes")?;
     ensure(graded(Submission::new(copy))?.score == 0, "doing nothing earns points")?;
     if copy.kind.is_of_questions() {

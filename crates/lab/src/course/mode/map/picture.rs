@@ -37,7 +37,7 @@ pub(super) async fn load(source: &Source, lessons: &[String], report: impl Fn(Pi
     for id in lessons {
         let Ok(text) = source.text(id).await else { continue };
         let Ok(lesson) = Exercise::parse(&format!("{id}.toml"), &text) else { continue };
-        let Ok(plan) = lesson.lesson_plan() else { continue };
+        let plan = lesson.plan.clone();
         let moment = ShownMoment::At(distinct_moment(&lesson, &plan, &mut previous));
         // Lessons hide the routes when they ask about them.
         let class = plan.details.hides_routes.then_some("without-wires");
@@ -89,7 +89,7 @@ mod tests {
         let mut previous = None;
         let mut repeated = Vec::new();
         for lesson in all.filter(|exercise| !exercise.is_challenge()) {
-            let plan = lesson.lesson_plan().unwrap();
+            let plan = lesson.plan.clone();
             let neighbour = previous.clone();
             let at = distinct_moment(&lesson, &plan, &mut previous);
             assert!(at < plan.pauses[1].at, "{}", lesson.id);
