@@ -5,7 +5,7 @@
 
 use replicarium_engine::notation::Names;
 
-use crate::advice::Advice;
+use crate::advice::{Advice, Step};
 use crate::caption::{Caption, DETAIL_LIMIT, HEADLINE_LIMIT, Tone, Topic};
 use crate::claim::{ClusterFact, Fate, FileFact, TableClaim};
 use crate::grid::column::ServerState;
@@ -19,7 +19,7 @@ struct Detail {
 }
 
 /// Returns the caption, and shortens the advice's text to the room beside it.
-pub fn fit(claims: &[TableClaim], advice: &mut Advice, names: &Names) -> Caption {
+pub fn fit<S: From<Step>>(claims: &[TableClaim], advice: &mut Advice<S>, names: &Names) -> Caption {
     let mut ranked: Vec<&TableClaim> = claims.iter().collect();
     ranked.sort_by_key(|claim| claim.rank());
     let mut caption = Caption::empty(Topic::Summary);
@@ -65,7 +65,7 @@ pub fn fit(claims: &[TableClaim], advice: &mut Advice, names: &Names) -> Caption
 }
 
 /// The two moments at which the advice and the claims are one thought: the first screen, and the loss of an only copy.
-fn join_advice(ranked: &mut Vec<&TableClaim>, advice: &mut Advice, caption: &mut Caption) {
+fn join_advice<S: From<Step>>(ranked: &mut Vec<&TableClaim>, advice: &mut Advice<S>, caption: &mut Caption) {
     if matches!(advice.claims[..], [TableClaim::File(_, FileFact::HadLastCopy(_))]) && ranked.len() > 1 {
         ranked.retain(|claim| !matches!(claim, TableClaim::Servers(_, ServerState::Killed)));
     }

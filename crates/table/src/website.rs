@@ -1,6 +1,5 @@
-//! The website's numbers, its scenario, and the scenes of its guide.
+//! The website's numbers and its scenario.
 
-use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::Span;
 use replicarium_scenario::Override;
 
@@ -14,37 +13,6 @@ pub const MANY: u32 = 150;
 pub const SERVERS: usize = 3;
 /// The guide pauses on the result of a kill before the cluster replaces the instance.
 pub const REPAIR_AFTER: Span = Span::from_millis(2_000);
-
-/// A cluster that a step of the guide works with. All its servers run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Design {
-    pub instances: u8,
-    pub shares_load: bool,
-    pub calls_per_second: u32,
-    pub read_from: ReadTarget,
-    pub waits_for_acks: bool,
-    /// Otherwise every server has the file.
-    pub has_one_copy: bool,
-}
-
-/// What starts an experiment of the guide.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Trigger {
-    /// Kills an active instance.
-    Kill,
-    MoreVisitors,
-    ShareLoad,
-    /// Changes the website's file.
-    Write,
-}
-
-/// One press that gives the cluster a design, and may then start an experiment.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Scene {
-    pub design: Design,
-    pub trigger: Option<Trigger>,
-    pub begins_step: bool,
-}
 
 /// What turns the front page's scenario into the website's. Long links make the way of each call visible.
 pub fn settings() -> Vec<Override> {

@@ -52,7 +52,7 @@ impl Announcer {
     /// That a file survives is news only `after_fault`.
     pub(super) fn observe(&mut self, picture: &Picture, after_fault: bool) {
         let grid = &picture.table.grid;
-        let advice = &picture.table.advice;
+        let advice = &picture.advice;
         let request = advice.whole_text();
         let mut sentences: Vec<String> = picture.claims.iter().map(TableClaim::sentence).collect();
         let survivors =

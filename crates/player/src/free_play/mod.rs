@@ -3,15 +3,19 @@
 //! All three are computed from the present state and the visitor's commands, so they stay true after any undo or seek.
 //! They stay on the screen until the caption has been read, so the world can be one change ahead of its [`Picture`].
 
+pub(crate) mod ack_trial;
 pub(crate) mod announcer;
 mod attack;
 mod attack_playback;
 pub(crate) mod guide;
 mod kill_test;
+mod mode;
 mod motion;
 mod picture;
+mod remote;
 pub(crate) mod saved;
 pub(crate) mod saver;
+pub(crate) mod step;
 mod stream;
 mod undo;
 mod website;
@@ -19,7 +23,7 @@ mod website;
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
-use replicarium_table::advice::{Advice, Rescue};
+use replicarium_table::advice::Rescue;
 use replicarium_table::caption::Caption;
 use replicarium_table::claim::TableClaim;
 use replicarium_table::grid::Grid;
@@ -31,15 +35,19 @@ use replicarium_table::view::ControlScope;
 use replicarium_table::{Table, backup, claim, origin};
 use serde::{Deserialize, Serialize};
 
+use self::ack_trial::AckTrial;
 use self::announcer::Announcer;
 use self::attack::AttackRun;
 use self::guide::trial_run::TrialRun;
 use self::guide::website::Memory;
 use self::guide::{Guide, LaterSteps, Topic};
-use self::kill_test::KillTest;
+
+use self::mode::Mode;
 use self::motion::Motion;
+use self::picture::Transition;
 use self::undo::UndoStep;
 use crate::action::Action;
+use crate::free_play::step::Advice;
 use crate::story::takeover_time;
 use crate::timeline::{JUMPS_LIMIT, Timeline};
 use crate::undo::{RedoStack, UndoStack};
@@ -50,6 +58,7 @@ pub(crate) struct Picture {
     /// All that there is to say. The caption shows those that fit.
     pub(crate) claims: Vec<TableClaim>,
     caption: Caption,
+    pub(crate) advice: Advice,
     pub(crate) table: Table,
     pub(crate) topic: Topic,
     /// The step that the guide's bar names.
@@ -83,11 +92,7 @@ pub(crate) struct FreePlay {
     motion: Motion,
     picture: Picture,
     announcer: Announcer,
-    /// The world rests while this is shown. Any action or seek ends it.
-    trial_run: Option<TrialRun>,
-    attack: Option<AttackRun>,
-    /// The same holds for the test of the website's puzzle.
-    kill_test: Option<KillTest>,
+    mode: Mode,
     memory: Memory,
     later: Option<LaterSteps>,
     /// There are none until the later steps have arrived.
@@ -105,11 +110,18 @@ impl FreePlay {
     }
 
     fn with(session: Session, progress: Progress, undo: UndoStack<UndoStep>) -> Self {
-        let table = Table::new(&session, &session.view(), Grid::now(&session), Advice::default(), Vec::new());
+        let table = Table::new(
+            &session,
+            &session.view(),
+            Grid::now(&session),
+            replicarium_table::advice::Advice::default(),
+            Vec::new(),
+        );
         let topic = progress.guide.topic;
         let picture = Picture {
             claims: Vec::new(),
             caption: claim::caption(&[]),
+            advice: Advice::default(),
             table,
             topic,
             shown_topic: topic,
@@ -125,9 +137,7 @@ impl FreePlay {
             motion,
             picture,
             announcer: Announcer::default(),
-            trial_run: None,
-            attack: None,
-            kill_test: None,
+            mode: Mode::OwnCluster,
             memory: Memory::default(),
             later: None,
             verdicts: Verdicts::default(),
@@ -160,12 +170,13 @@ impl FreePlay {
 
     /// The run that the table shows. During an attack or a test, that is a copy.
     fn shown_session(&self) -> &Session {
-        self.attack.as_ref().and_then(AttackRun::session).unwrap_or(self.narrated_session())
+        self.mode.copy().unwrap_or(&self.session)
     }
 
     /// The run that the caption and the rows are about.
+    #[cfg(test)]
     pub(crate) fn narrated_session(&self) -> &Session {
-        self.kill_test.as_ref().map_or(&self.session, KillTest::session)
+        self.mode.narrated_copy().unwrap_or(&self.session)
     }
 
     pub(crate) fn shown_time(&self) -> Time {
@@ -188,7 +199,7 @@ impl FreePlay {
 
     /// Whether nothing is left to see.
     pub(crate) fn is_over(&self) -> bool {
-        !self.is_picture_behind() && !self.is_trying() && self.timeline().is_at_end()
+        !self.is_picture_behind() && !self.mode.is_playing() && self.timeline().is_at_end()
     }
 
     pub(crate) fn lacks_later_steps(&self) -> bool {
@@ -206,40 +217,47 @@ impl FreePlay {
 
     /// Begins to show the last step's trials, which were made with the cluster at rest.
     pub(crate) fn show_trials(&mut self, trials: Vec<Trial>) {
-        self.trial_run = Some(TrialRun::new(trials));
+        self.mode = Mode::Trials(TrialRun::new(trials));
         self.show_jump();
     }
 
-    fn is_trying(&self) -> bool {
-        self.trial_run.as_ref().is_some_and(TrialRun::is_playing)
-            || self.attack.as_ref().is_some_and(AttackRun::is_playing)
-            || self.kill_test.as_ref().is_some_and(KillTest::is_playing)
+    pub(crate) fn show_ack_trial(&mut self, trial: Box<AckTrial>) {
+        self.mode = Mode::Acks(trial);
+        self.announcer.restart();
+        self.show_jump();
     }
 
     /// Returns whether the picture has changed.
-    fn play_trials(&mut self, frame_ms: f64) -> bool {
-        if let Some(attack) = self.attack.as_mut().filter(|attack| attack.is_playing()) {
-            let has_changed = attack.tick(&self.picture.table, frame_ms);
-            return self.show_frame(has_changed);
+    fn play_experiment(&mut self, frame_ms: f64) -> bool {
+        match &mut self.mode {
+            Mode::Attack(run) if run.is_playing() => {
+                let has_changed = run.tick(&self.picture.table, frame_ms);
+                self.show_frame(has_changed)
+            }
+            Mode::OwnCluster | Mode::Attack(_) => false,
+            Mode::KillTest(_) => self.play_kill_test(frame_ms),
+            Mode::Acks(trial) => {
+                let has_changed = trial.tick(&self.picture.table, frame_ms);
+                self.show_frame(has_changed)
+            }
+            Mode::Trials(run) => {
+                if !run.tick(frame_ms) {
+                    return false;
+                }
+                if run.has_passed() {
+                    self.progress.guide = Guide::at(Topic::Finished, self.session.given());
+                }
+                self.show_jump();
+                true
+            }
         }
-        if self.kill_test.is_some() {
-            return self.play_kill_test(frame_ms);
-        }
-        let Some(run) = &mut self.trial_run else { return false };
-        if !run.tick(frame_ms) {
-            return false;
-        }
-        if run.has_passed() {
-            self.progress.guide = Guide::at(Topic::Finished, self.session.given());
-        }
-        self.show_jump();
-        true
     }
 
     fn set_guide(&mut self, guide: Guide) {
         self.progress.guide = guide;
-        self.trial_run = None;
-        self.kill_test = None;
+        if matches!(self.mode, Mode::Trials(_) | Mode::KillTest(_)) {
+            self.mode = Mode::OwnCluster;
+        }
         self.needs_save = true;
         self.show_jump();
     }
@@ -310,9 +328,7 @@ impl FreePlay {
         self.memory.forget(progress.guide.topic == self.progress.guide.topic);
         self.session = session;
         self.progress = progress;
-        self.kill_test = None;
-        self.trial_run = None;
-        self.attack = None;
+        self.mode = Mode::OwnCluster;
         self.announcer.restart();
         self.needs_save = true;
         self.motion.restart(&self.session);
@@ -321,12 +337,16 @@ impl FreePlay {
 
     /// Goes to a place on the timeline, from 0 to 1.
     pub(crate) fn seek_share(&mut self, share: f64) {
-        if share >= 1.0 && self.is_trying() {
-            self.play_trials(f64::INFINITY);
+        if share >= 1.0 && self.mode.is_playing() {
+            self.play_experiment(f64::INFINITY);
             return self.catch_up();
         }
         // To skip a fix is to ask for its result.
-        let fixing = self.attack.take().filter(|attack| share >= 1.0 && !attack.is_shown());
+        let resumed = if share >= 1.0 && !self.mode.shows_experiment() {
+            std::mem::take(&mut self.mode)
+        } else {
+            Mode::OwnCluster
+        };
         self.seek(self.timeline().time_at(share));
         for _ in 0..JUMPS_LIMIT {
             if share < 1.0 || self.is_over() {
@@ -334,12 +354,12 @@ impl FreePlay {
             }
             self.seek(self.motion.end());
         }
-        self.attack = fixing;
+        self.mode = resumed;
         self.attack_after_fix();
     }
 
     pub(crate) fn rewind(&mut self) {
-        if self.attack.as_mut().is_some_and(|attack| attack.rewind(&self.session)) {
+        if self.mode.attack_mut().is_some_and(|attack| attack.rewind(&self.session)) {
             self.announcer.restart();
             return self.show_jump();
         }
@@ -347,9 +367,7 @@ impl FreePlay {
     }
 
     fn seek(&mut self, to: Time) {
-        self.attack = None;
-        self.trial_run = None;
-        self.kill_test = None;
+        self.mode = Mode::OwnCluster;
         self.announcer.forget_earlier_results();
         self.session.seek(to);
         self.session.advance(to);
@@ -370,8 +388,8 @@ impl FreePlay {
         if self.awaits_verdicts || (self.later.is_none() && self.progress.guide.topic.is_of_website()) {
             return false;
         }
-        if self.trial_run.is_some() || self.kill_test.is_some() || self.shows_attack() {
-            return self.play_trials(frame_ms);
+        if self.mode.shows_experiment() {
+            return self.play_experiment(frame_ms);
         }
         let was_over = self.is_over();
         let has_changed = self.motion.tick(&mut self.session, &self.picture.table, frame_ms);
@@ -386,26 +404,24 @@ impl FreePlay {
     /// A frame builds a picture only if the cluster `has_changed`. Otherwise it only follows the visitors.
     fn show_frame(&mut self, has_changed: bool) -> bool {
         let Some(later) = self.later else { return has_changed && self.show_change() };
-        let copy = self.attack.as_ref().and_then(AttackRun::session).or(self.kill_test.as_ref().map(KillTest::session));
-        let session = copy.unwrap_or(&self.session);
+        let session = self.mode.copy().unwrap_or(&self.session);
         let table = &mut self.picture.table;
         let is_outage_felt = |table: &Table| table.monitor.as_ref().is_some_and(|one| one.visitors.is_outage_felt());
         let was_outage_felt = is_outage_felt(table);
         let has_new_text = table.grid.has_traffic() && (later.follow_visitors)(table, session);
         let verdicts = match &table.monitor {
-            Some(monitor) if self.attack.as_ref().is_some_and(AttackRun::is_shown) => &monitor.verdicts,
+            Some(monitor) if self.mode.attack().is_some_and(AttackRun::is_shown) => &monitor.verdicts,
             _ => &self.verdicts,
         };
         // The guide says "down" when the first visitor gets no page.
         let has_new_outage = is_outage_felt(table) != was_outage_felt;
-        // Calls race with a request for their file, which can change the verdict without any event.
-        let may_be_overtaken = has_new_text && table.grid.rows.iter().any(|row| row.pending_requests > 0);
-        let is_due = has_changed || has_new_outage || may_be_overtaken || verdicts.have_expired(session.now());
-        if !is_due {
-            return has_new_text;
+        let is_due = has_changed || has_new_outage;
+        if !is_due && !has_new_text && !verdicts.have_expired(session.now()) {
+            return false;
         }
+        // No frame is drawn without checking its verdicts.
         self.awaits_verdicts = !(later.are_verdicts_current)(verdicts, session);
-        !self.awaits_verdicts && (self.show_change() || has_new_text)
+        !self.awaits_verdicts && ((is_due && self.show_change()) || has_new_text)
     }
 
     /// Runs the trials that a frame has left, and shows its picture.
@@ -426,16 +442,17 @@ impl FreePlay {
     }
 
     fn show_change(&mut self) -> bool {
-        // An attack paces its own steps.
-        if self.shows_attack() {
+        // These pace their own steps.
+        if self.shows_attack() || matches!(self.mode, Mode::Acks(_)) {
             self.motion.skip_reading();
+            return self.update_picture(Transition::Jump);
         }
-        self.update_picture(self.shows_attack())
+        self.update_picture(Transition::Change)
     }
 
     fn show_jump(&mut self) {
         self.motion.skip_reading();
-        self.update_picture(true);
+        self.update_picture(Transition::Jump);
     }
 }
 

@@ -1,6 +1,6 @@
 //! Builds the picture from the present state: the table, the caption and the advice.
 
-use replicarium_table::advice::{Advice, Rescue, Situation, Step};
+use replicarium_table::advice::{Rescue, Situation};
 use replicarium_table::claim::writer::{claims, is_writing_twice};
 use replicarium_table::claim::{FileFact, TableClaim};
 use replicarium_table::evidence::Evidence;
@@ -10,29 +10,38 @@ use replicarium_table::monitor::Monitor;
 use replicarium_table::view::ControlScope;
 use replicarium_table::{Table, claim, lines};
 
-use super::attack::AttackRun;
 use super::guide::Topic;
 use super::guide::headline::headline;
-use super::kill_test::KillTest;
+use super::mode::Mode;
 use super::{FreePlay, Picture, Progress};
+use crate::free_play::step::{Advice, Step};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Transition {
+    /// The run has played on. If the table differs, the run's end moves.
+    Change,
+    /// Another moment or another run is shown.
+    Jump,
+}
 
 impl FreePlay {
-    /// Returns whether there is a new picture. A jump is no change within the run, so it doesn't move the run's end.
-    pub(super) fn update_picture(&mut self, is_jump: bool) -> bool {
+    /// Returns whether there is a new picture.
+    pub(super) fn update_picture(&mut self, transition: Transition) -> bool {
         self.awaits_verdicts = false;
-        let session = self.kill_test.as_ref().map_or(&self.session, KillTest::session);
+        let session = self.mode.narrated_copy().unwrap_or(&self.session);
         let view = view_without_traffic(session);
         let grid = Grid::new(session, &view);
         if let Some(later) = self.later {
             self.verdicts = (later.update_verdicts)(&self.verdicts, session, &view);
         }
-        let attack = self.attack.as_ref().filter(|attack| attack.is_shown());
-        let mut claims = match (attack, &self.trial_run) {
-            (Some(attack), _) => attack.claims(),
-            (None, Some(run)) => vec![run.claim()],
+        let is_own_run = self.mode.narrated_copy().is_none();
+        let mut claims = match &self.mode {
+            Mode::Attack(run) if run.is_shown() => run.claims(),
+            Mode::Trials(run) => vec![run.claim()],
+            Mode::Acks(trial) => trial.claims(),
             // The test has its own words, which say that it is only a copy.
-            (None, None) if self.kill_test.is_some() => Vec::new(),
-            (None, None) => {
+            Mode::KillTest(_) => Vec::new(),
+            Mode::OwnCluster | Mode::Attack(_) => {
                 headline(claims(session, &view, &grid, &self.verdicts), self.progress.guide.topic, session, &grid)
             }
         };
@@ -44,10 +53,10 @@ impl FreePlay {
             return false;
         }
         let is_busy = session.world().is_restoring() || view.operations.iter().any(|one| one.ended.is_none());
-        if self.kill_test.is_none() && (is_busy || (!is_jump && grid != self.picture.table.grid)) {
+        if is_own_run && (is_busy || (transition == Transition::Change && grid != self.picture.table.grid)) {
             self.motion.prolong(session.now());
         }
-        let is_at_rest = self.kill_test.is_none() && session.now() >= self.motion.horizon();
+        let is_at_rest = is_own_run && session.now() >= self.motion.horizon();
         // A primary may keep resending to a server that is away.
         let messages = view.messages.iter().filter(|message| !is_at_rest && is_drawn(message)).cloned().collect();
 
@@ -62,10 +71,12 @@ impl FreePlay {
             monitor: monitor.as_ref(),
             ..Situation::new(session, &view, &grid, is_at_rest)
         };
-        guide.observe(&situation, self.later);
-        let moment = match (&self.kill_test, guide.topic, self.later) {
-            (Some(test), ..) => Some(test.moment()),
-            (None, Topic::Website(step), Some(later)) if self.attack.is_none() && !situation.is_replay() => {
+        if is_own_run {
+            guide.observe(&situation, self.later);
+        }
+        let moment = match (&self.mode, guide.topic, self.later) {
+            (Mode::KillTest(test), ..) => Some(test.moment()),
+            (Mode::OwnCluster | Mode::Trials(_), Topic::Website(step), Some(later)) if !situation.is_replay() => {
                 Some((later.website_moment)(step, &situation, &mut self.memory))
             }
             _ => None,
@@ -73,21 +84,25 @@ impl FreePlay {
         if let Some(moment) = &moment {
             moment.replace_claims(&mut claims);
         }
-        if self.kill_test.is_none() && (moment.is_some() || !guide.topic.is_of_website()) {
+        if is_own_run && (moment.is_some() || !guide.topic.is_of_website()) {
             self.motion.pause_at(moment.as_ref().and_then(|moment| moment.pause));
         }
-        let of_moment = moment.as_ref().map(|moment| moment.advice.clone());
-        let of_attack = self.attack.as_ref().map(AttackRun::advice);
-        let of_trials = of_attack.or_else(|| self.trial_run.as_ref()?.advice(&situation));
-        let of_trials = of_trials.or(of_moment.clone().filter(|_| self.kill_test.is_some()));
-        let prompt = || {
-            let of_guide = of_moment.or_else(|| guide.prompt(&situation, self.later));
-            of_guide.or_else(|| (self.later?.advice)(&situation))
+        let step_advice = moment.as_ref().map(|moment| moment.advice.clone());
+        let experiment_advice = match &self.mode {
+            Mode::OwnCluster => None,
+            Mode::Trials(run) => run.advice(&situation),
+            Mode::Attack(run) => Some(run.advice()),
+            Mode::KillTest(_) => step_advice.clone(),
+            Mode::Acks(trial) => Some(trial.advice()),
         };
-        let mut advice = of_trials.unwrap_or_else(|| situation.advice(prompt));
+        let prompt = || {
+            let guide_advice = step_advice.or_else(|| guide.prompt(&situation, self.later));
+            guide_advice.or_else(|| (self.later?.advice)(&situation))
+        };
+        let mut advice = experiment_advice.unwrap_or_else(|| situation.advice(prompt));
         let is_from_link =
             self.undo.is_empty() && self.redo.is_empty() && session.given() > 0 && guide.topic == Topic::Off;
-        if is_from_link && is_at_rest && advice.offer.is_none() && self.attack.is_none() {
+        if is_from_link && is_at_rest && advice.offer.is_none() && self.mode.attack().is_none() {
             advice = Advice::with_step("Can you break this cluster?", "Attack it", Step::Attack(1));
         }
         // The guide says one thing at a time, and the row shows this risk.
@@ -98,20 +113,20 @@ impl FreePlay {
         let shown_topic = guide.shown_topic(&situation);
         self.needs_save |= guide.topic != self.picture.topic;
 
-        let mut table = Table::new(session, &view, grid, advice, messages);
+        let mut table =
+            Table::new(session, &view, grid, advice.clone().filter_map_step(Step::into_table_step), messages);
         let shows_marks = moment.as_ref().is_none_or(|moment| moment.shows_marks);
         table.monitor = if shows_marks { monitor } else { monitor.map(Monitor::without_marks) };
         let controls = moment.as_ref().map_or(ControlScope::All, |moment| moment.controls);
         if guide.topic.is_of_website() {
             table.evidence = Some(moment.map_or_else(Evidence::default, |moment| moment.evidence));
         }
-        if let Some(run) = &self.trial_run {
-            table.show_trials(run.shown());
+        match &self.mode {
+            Mode::Trials(run) => table.show_trials(run.shown()),
+            Mode::Attack(run) if run.is_shown() => run.show_in(&mut table, &self.picture.table, self.later),
+            Mode::OwnCluster | Mode::Attack(_) | Mode::KillTest(_) | Mode::Acks(_) => {}
         }
-        if let Some(attack) = attack {
-            attack.show_in(&mut table, &self.picture.table, self.later);
-        }
-        let picture = Picture { claims, caption, table, topic: guide.topic, shown_topic, is_at_rest, controls };
+        let picture = Picture { claims, caption, advice, table, topic: guide.topic, shown_topic, is_at_rest, controls };
         std::mem::replace(&mut self.picture, picture) != self.picture
     }
 }

@@ -54,10 +54,8 @@ impl FreePlay {
     /// Whether time passes although the cluster is at rest.
     pub(crate) fn is_streaming(&self) -> bool {
         self.picture.table.grid.has_traffic()
-            && self.trial_run.is_none()
-            && self.kill_test.is_none()
+            && !self.mode.shows_experiment()
             && !self.motion.is_paused(self.session.now())
-            && !self.shows_attack()
             && self.session.check_room().is_ok()
     }
 
@@ -65,8 +63,10 @@ impl FreePlay {
     pub(crate) fn shorten_if_long(&mut self) -> bool {
         let events = self.session.events().len();
         self.events_at_last_try = self.events_at_last_try.min(events);
-        let is_quiet =
-            self.is_over() && self.is_streaming() && self.attack.is_none() && !self.session.is_followed_by_commands();
+        let is_quiet = self.is_over()
+            && self.is_streaming()
+            && self.mode.attack().is_none()
+            && !self.session.is_followed_by_commands();
         if events < self.events_at_last_try + EVENTS_BUDGET || !is_quiet {
             return false;
         }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use replicarium_scenario::Scenario;
-use replicarium_table::advice::Step;
 use replicarium_table::origin::is_website;
 
 use super::context::Context;
@@ -14,6 +13,7 @@ use super::response::{Outcome, Response};
 use super::task::Task;
 use crate::action::Action;
 use crate::free_play::FreePlay;
+use crate::free_play::step::{Step, TableStep};
 use crate::source::{self, Source};
 
 /// The answer to a control that only an earlier picture had.
@@ -37,6 +37,22 @@ pub(crate) fn attack_controls(free_play: &FreePlay) -> Vec<Control> {
 pub(super) fn update(free_play: &mut FreePlay, message: FreePlayMessage) -> Outcome {
     match message {
         FreePlayMessage::Follow(step) => return follow(free_play, step),
+        FreePlayMessage::Advance => {
+            return match free_play.advance() {
+                Some(Step::Table(TableStep::Give(command))) => act(free_play, Action::Give(command)),
+                Some(step) => follow(free_play, step),
+                None => Ok(Response::Nothing),
+            };
+        }
+        FreePlayMessage::ShowSteps => {
+            return Ok(Response::Show(Dialog::Sheet(Sheet::Steps(free_play.picture().shown_topic))));
+        }
+        FreePlayMessage::OpenStep(topic) => return free_play.open_step(topic).map(|()| Response::Acted),
+        FreePlayMessage::CompareAcks => {
+            free_play.end_attack();
+            free_play.seek_share(1.0);
+            return Ok(Response::Start(Task::CompareAcks));
+        }
         FreePlayMessage::SkipGuide => free_play.skip_guide(),
         FreePlayMessage::Hint => free_play.give_hint(),
         FreePlayMessage::EndAttack => free_play.end_attack(),
@@ -103,9 +119,9 @@ pub(super) fn pausing_if_fleeting<T>(
     context: &mut Context,
     change: impl FnOnce(&mut FreePlay) -> T,
 ) -> T {
-    let was_fleeting = free_play.picture().table.advice.is_fleeting;
+    let was_fleeting = free_play.picture().advice.is_fleeting;
     let result = change(free_play);
-    if free_play.picture().table.advice.is_fleeting && !was_fleeting {
+    if free_play.picture().advice.is_fleeting && !was_fleeting {
         context.playback.is_playing = false;
     }
     result
@@ -119,7 +135,7 @@ fn act(free_play: &mut FreePlay, action: Action) -> Outcome {
 }
 
 fn is_offered(free_play: &FreePlay, step: &Step) -> bool {
-    free_play.picture().table.advice.offer.as_ref().is_some_and(|offer| offer.step == *step)
+    free_play.picture().advice.offer.as_ref().is_some_and(|offer| offer.step == *step)
 }
 
 fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
@@ -128,10 +144,10 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
         return Err(OUTDATED.to_owned());
     }
     match step {
-        Step::Give(command) => act(free_play, Action::Give(command)),
-        Step::GiveAll(commands) => free_play.give_all(commands).map(|()| Response::Acted),
+        Step::Table(TableStep::Give(command)) => act(free_play, Action::Give(command)),
+        Step::Table(TableStep::GiveAll(commands)) => free_play.give_all(commands).map(|()| Response::Acted),
         Step::WriteTwice(file) => free_play.write_twice(&file).map(|()| Response::Acted),
-        Step::Rescue(rescue) => free_play.undo(Some(rescue)).map(|()| Response::Nothing),
+        Step::Table(TableStep::Rescue(rescue)) => free_play.undo(Some(rescue)).map(|()| Response::Nothing),
         Step::Scene(scene) => free_play.play_scene(scene).map(|()| Response::Acted),
         Step::KillEach => {
             // Copies and instances may still be starting.
@@ -141,12 +157,12 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
             }
             Ok(Response::Acted)
         }
-        Step::BackToNow => {
+        Step::Table(TableStep::BackToNow) => {
             free_play.seek_share(1.0);
             Ok(Response::Nothing)
         }
-        Step::BackUp => Ok(Response::Start(Task::BackUp)),
-        Step::Restore(file) => Ok(Response::Start(Task::Restore(Some(file)))),
+        Step::Table(TableStep::BackUp) => Ok(Response::Start(Task::BackUp)),
+        Step::Table(TableStep::Restore(file)) => Ok(Response::Start(Task::Restore(Some(file)))),
         Step::TryPairs => {
             // Copies may still be made or dropped, and then the advice may be another.
             free_play.seek_share(1.0);

@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::{Content, FileId, Time};
 use replicarium_scenario::{Override, Scenario};
-use replicarium_table::advice::Step;
 use replicarium_table::grid::request::Request;
 
 use crate::action::Action;
+use crate::free_play::guide::Topic;
 use crate::free_play::saved::Saved;
+use crate::free_play::step::Step;
 use crate::searched::FixedRun;
 
 /// Each part has an enum of its own and matches it without a wildcard, so a forgotten handler doesn't compile.
@@ -78,7 +79,14 @@ pub(crate) enum RunMessage {
 pub(crate) enum FreePlayMessage {
     /// Follows the advice.
     Follow(Step),
+    /// A presenter's remote asks for whatever comes next.
+    Advance,
+    /// Lists the guide's steps.
+    ShowSteps,
+    OpenStep(Topic),
     SkipGuide,
+    /// Shows what writes cost with and without acks.
+    CompareAcks,
     /// Asks for the next hint on the website's puzzle.
     Hint,
     /// Opens the details of an attack.

@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 
 pub use self::situation::Situation;
 use crate::claim::TableClaim;
-use crate::website::Scene;
 
 /// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,44 +27,31 @@ pub enum Step {
     /// Commands that help only together, as one action.
     GiveAll(Vec<Command>),
     Rescue(Rescue),
-    /// Prepares the cluster for the website's guide.
-    Scene(Scene),
-    /// Kills each server in turn, in a copy of the cluster.
-    KillEach,
     /// Leaves a replay.
     BackToNow,
-    WriteTwice(String),
     /// Makes a backup, after asking if the old one has the last copy of a file.
     BackUp,
     /// Restores a file, after asking if that would undo writes.
     Restore(FileId),
-    TryPairs,
-    /// Searches for an attack with at most so many kills.
-    Attack(usize),
-    /// Applies the attack's fix, and repeats the attack.
-    Fix,
-    /// Returns from an attack or a test to the real cluster.
-    EndAttack,
-    /// Sums up the guide.
-    Recap,
 }
 
 /// A button beside the advice.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Offer {
+pub struct Offer<S = Step> {
     pub label: String,
-    pub step: Step,
+    pub step: S,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Advice {
+/// A view with further steps, such as those of a guide, has its own type `S` for them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Advice<S = Step> {
     /// What the caption shows.
     pub text: String,
     /// Its wordings, from the whole to the shortest.
     pub wordings: Vec<String>,
     /// What the text states about the files.
     pub claims: Vec<TableClaim>,
-    pub offer: Option<Offer>,
+    pub offer: Option<Offer<S>>,
     /// Whether the advice repairs something that is broken.
     pub is_remedy: bool,
     /// Whether the moment for its offer would soon be over, so that the run should pause.
@@ -74,16 +60,42 @@ pub struct Advice {
     pub meant: Option<Command>,
 }
 
-impl Advice {
+impl<S> Default for Advice<S> {
+    fn default() -> Self {
+        Self {
+            text: String::new(),
+            wordings: Vec::new(),
+            claims: Vec::new(),
+            offer: None,
+            is_remedy: false,
+            is_fleeting: false,
+            meant: None,
+        }
+    }
+}
+
+impl<S: From<Step>> Advice<S> {
+    /// The table's advice, for a view with further steps.
+    pub fn from_table(advice: Advice) -> Self {
+        advice.filter_map_step(|step| Some(step.into()))
+    }
+
+    /// Converts the offer's step. The offer is left out if there is no such step.
+    pub fn filter_map_step<T>(self, convert: impl FnOnce(S) -> Option<T>) -> Advice<T> {
+        let Self { text, wordings, claims, offer, is_remedy, is_fleeting, meant } = self;
+        let offer = offer.and_then(|Offer { label, step }| Some(Offer { label, step: convert(step)? }));
+        Advice { text, wordings, claims, offer, is_remedy, is_fleeting, meant }
+    }
+
     pub fn hint(text: impl Into<String>) -> Self {
         Self::default().after(&text.into())
     }
 
     pub fn offer(text: impl Into<String>, label: impl Into<String>, command: Command) -> Self {
-        Self::with_step(text, label, Step::Give(command.clone())).pointing_at(command)
+        Self::with_step(text, label, Step::Give(command.clone()).into()).pointing_at(command)
     }
 
-    pub fn with_step(text: impl Into<String>, label: impl Into<String>, step: Step) -> Self {
+    pub fn with_step(text: impl Into<String>, label: impl Into<String>, step: S) -> Self {
         Self { offer: Some(Offer { label: label.into(), step }), ..Self::hint(text) }
     }
 

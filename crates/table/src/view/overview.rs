@@ -50,8 +50,6 @@ pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
         Step::Restore(file) => follow.emit(Offered::Backup(BackupTask::Restore(Some(file)))),
         Step::Rescue(rescue) => follow.emit(Offered::Rescue(rescue)),
         Step::BackToNow => follow.emit(Offered::BackToNow),
-        // The other steps belong to the front page's guide.
-        _ => {}
     });
     let controls = view::Controls {
         request: Some(&handlers.request),
