@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use replicarium_engine::notation::{Bytes, Duration, Named, Names, Whole, ZoneName, server};
 use replicarium_engine::replication::{ProtocolKind, ProtocolWord, RingSettings};
 use replicarium_engine::sim::{Content, NetworkSettings, SERVERS_LIMIT, ZoneId};
-use replicarium_engine::world::{DiskSettings, FILE_SIZE_LIMIT_BYTES, Placement};
+use replicarium_engine::world::{DiskSettings, FILE_SIZE_LIMIT_BYTES, FirstCopies, Placement};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
@@ -119,14 +119,20 @@ impl<'de> Deserialize<'de> for CopiesForm {
             type Value = CopiesForm;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-                formatter.write_str("\"every server\", \"one server S1\" or a number of copies from 1 to 255")?;
+                formatter.write_str(
+                    "\"every server\", \"one server S1\", \"2 including S1\" or a number of copies from 1 to 255",
+                )?;
                 formatter.write_str(&Names::in_scope().hint(Named::is_server))
             }
 
             fn visit_str<E: Error>(self, text: &str) -> Result<CopiesForm, E> {
                 let placement = match text {
                     "every server" => Some(Placement::EveryServer),
-                    _ => text.strip_prefix("one server ").and_then(server).map(Placement::OneServer),
+                    _ => text
+                        .strip_prefix("one server ")
+                        .and_then(server)
+                        .map(Placement::OneServer)
+                        .or_else(|| including(text)),
                 };
                 placement.map(CopiesForm).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
             }
@@ -140,6 +146,13 @@ impl<'de> Deserialize<'de> for CopiesForm {
 
         deserializer.deserialize_any(Copies)
     }
+}
+
+/// Reads "2 including S1". Only an adjustable file can have several copies that the ring doesn't choose.
+fn including(text: &str) -> Option<Placement> {
+    let (count, name) = text.split_once(" including ")?;
+    let count = count.parse().ok().filter(|count| *count > 0)?;
+    Some(Placement::Adjustable(FirstCopies::Including(server(name)?, count)))
 }
 
 /// The placement of a new file.
@@ -301,9 +314,9 @@ mod schema {
 
         fn json_schema(_: &mut SchemaGenerator) -> Schema {
             json_schema!({
-                "description": "\"every server\", \"one server S1\", or a number of copies on the ring",
+                "description": "\"every server\", \"one server S1\", \"2 including S1\", or a number of copies on the ring",
                 "anyOf": [
-                    { "type": "string", "pattern": "^(every server|one server .+)$" },
+                    { "type": "string", "pattern": "^(every server|one server .+|[0-9]+ including .+)$" },
                     { "type": "integer", "minimum": 1, "maximum": 255 },
                 ],
             })

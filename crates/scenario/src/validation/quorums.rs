@@ -36,7 +36,9 @@ pub(crate) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
             Command::AddServer { .. } => servers += 1,
             Command::Write {
                 file,
-                placement: Placement::Ring { factor } | Placement::Adjustable(FirstCopies::Count(factor)),
+                placement:
+                    Placement::Ring { factor }
+                    | Placement::Adjustable(FirstCopies::Count(factor) | FirstCopies::Including(_, factor)),
                 ..
             } => {
                 of_copies(format!("{field}.write.copies"), protocol_of(file), *factor, servers)?;

@@ -300,7 +300,8 @@ impl<'a> Known<'a> {
             Command::SetWorkload { client, .. } => in_field("workload.client", self.node(NodeId::Client(*client))),
             Command::Write { file, placement, .. } => {
                 let server = match placement {
-                    Placement::OneServer(server) | Placement::Adjustable(FirstCopies::OneServer(server)) => {
+                    Placement::OneServer(server)
+                    | Placement::Adjustable(FirstCopies::OneServer(server) | FirstCopies::Including(server, _)) => {
                         self.server(*server)
                     }
                     Placement::EveryServer | Placement::Ring { .. } | Placement::Adjustable(_) => Ok(()),

@@ -4,7 +4,7 @@ use replicarium_engine::client::{Arrivals, ClientSettings, Popularity, ReadTarge
 use replicarium_engine::notation::{Table as _, Value, exact};
 use replicarium_engine::replication::{ControlForm, ProtocolKind, RingSettings};
 use replicarium_engine::sim::Latency;
-use replicarium_engine::world::{BackupPlace, BackupSettings, Placement, WorldSettings};
+use replicarium_engine::world::{BackupPlace, BackupSettings, FirstCopies, Placement, WorldSettings};
 
 use crate::sections::latency::latency_text;
 use crate::writer::command::zone_text;
@@ -120,6 +120,7 @@ pub fn copies_value(placement: Placement) -> Value {
         Placement::EveryServer => Value::Word("every server"),
         Placement::OneServer(server) => text(format!("\"one server {server}\"")),
         Placement::Ring { factor } => usize::from(factor).into(),
+        Placement::Adjustable(FirstCopies::Including(server, count)) => text(format!("\"{count} including {server}\"")),
         Placement::Adjustable(_) => copies_value(placement.fixed()),
     }
 }

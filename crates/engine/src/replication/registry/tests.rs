@@ -241,12 +241,12 @@ fn remedies_are_offered_cheapest_first_with_their_costs() {
         ("policy.read_lease", "give primaries a read lease", "refused reads while the coordinator is unreachable"),
         (
             "protocol.min_in_sync",
-            "refuse writes with fewer than 2 servers in sync",
+            "refuse a write that fewer than 2 servers can store",
             "refused writes while too few servers are in sync",
         ),
         (
             "protocol.min_in_sync",
-            "refuse writes with fewer than 3 servers in sync",
+            "refuse a write that fewer than 3 servers can store",
             "refused writes while too few servers are in sync",
         ),
     ];

@@ -38,7 +38,10 @@ impl ClusterState {
             Placement::Adjustable(_) if self.catalogue.adjustable_files().len() >= ADJUSTABLE_FILES_LIMIT => {
                 Err(CommandError::TooManyAdjustableFiles)
             }
-            Placement::Adjustable(_) => self.check_new_file(placement.fixed()),
+            Placement::Adjustable(first) => {
+                first.named_server().map(|server| self.status(server)).transpose()?;
+                self.check_new_file(placement.fixed())
+            }
         }
     }
 

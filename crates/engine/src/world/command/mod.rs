@@ -42,6 +42,19 @@ pub enum FirstCopies {
     OneServer(ServerId),
     /// On so many servers, which the ring chooses.
     Count(u8),
+    /// On so many servers, of which this one is the first.
+    Including(ServerId, u8),
+}
+
+impl FirstCopies {
+    /// The server that must have a copy, if there is one.
+    #[must_use]
+    pub const fn named_server(self) -> Option<ServerId> {
+        match self {
+            Self::OneServer(server) | Self::Including(server, _) => Some(server),
+            Self::EveryServer | Self::Count(_) => None,
+        }
+    }
 }
 
 impl Placement {
@@ -56,13 +69,14 @@ impl Placement {
         })
     }
 
-    /// The placement that starts on the same servers, and whose copies can't change.
+    /// The placement with as many copies, which can't change. It starts on the same servers, except that only the ring
+    /// can choose several.
     #[must_use]
     pub const fn fixed(self) -> Self {
         match self {
             Self::Adjustable(FirstCopies::EveryServer) => Self::EveryServer,
             Self::Adjustable(FirstCopies::OneServer(server)) => Self::OneServer(server),
-            Self::Adjustable(FirstCopies::Count(factor)) => Self::Ring { factor },
+            Self::Adjustable(FirstCopies::Count(factor) | FirstCopies::Including(_, factor)) => Self::Ring { factor },
             fixed => fixed,
         }
     }
@@ -73,7 +87,10 @@ impl Placement {
         match self {
             Self::EveryServer | Self::Adjustable(FirstCopies::EveryServer) => CopyCount::EveryServer,
             Self::OneServer(_) | Self::Adjustable(FirstCopies::OneServer(_)) => CopyCount::Exactly(1),
-            Self::Ring { factor } | Self::Adjustable(FirstCopies::Count(factor)) => CopyCount::Exactly(factor),
+            Self::Ring { factor }
+            | Self::Adjustable(FirstCopies::Count(factor) | FirstCopies::Including(_, factor)) => {
+                CopyCount::Exactly(factor)
+            }
         }
     }
 }

@@ -67,7 +67,7 @@ impl Planner<'_> {
     pub fn first_assignment(&self, name: &str, first: FirstCopies, fewest: usize) -> FirstAssignment {
         let copies = at_least(Placement::Adjustable(first).copies(), fewest);
         let count = self.count_of(copies);
-        let wish = if let FirstCopies::OneServer(server) = first { Some(Wish::Named(server)) } else { None };
+        let wish = first.named_server().map(Wish::Named);
         let candidates = &self.candidates(None, &Loads::default());
         let choice = Choice { candidates, count, required: fewest.max(1), wish, has_source: true };
         let servers = choice.first_servers(&self.preferred_servers(name, first), copies == CopyCount::EveryServer);
@@ -81,7 +81,7 @@ impl Planner<'_> {
                 let leader = self.cluster.group_status(MAIN_GROUP).and_then(|status| status.leader);
                 leader.into_iter().chain(self.staying_servers().filter(|server| Some(*server) != leader)).collect()
             }
-            FirstCopies::OneServer(named) => vec![named],
+            FirstCopies::OneServer(named) | FirstCopies::Including(named, _) => vec![named],
             FirstCopies::Count(_) => {
                 let zones = self.staying_servers().filter_map(|id| Some((id, self.cluster.servers.get(id)?.zone())));
                 Ring::new(self.cluster.settings.ring, zones)
@@ -244,7 +244,7 @@ impl Planner<'_> {
         let Placement::Adjustable(first) = placement.adjustable() else { return None };
         let fewest = self.cluster.fewest_members(current.group);
         let FirstAssignment { copies, servers } = self.first_assignment(self.cluster.file_name(file), first, fewest);
-        let is_elsewhere = matches!(first, FirstCopies::OneServer(named) if !current.servers.contains(&named));
+        let is_elsewhere = first.named_server().is_some_and(|named| !current.servers.contains(&named));
         (copies != current.copies || is_elsewhere).then_some(Assignment { copies, servers, ..current })
     }
 

@@ -7,7 +7,7 @@ use core::fmt::Write as _;
 use replicarium_engine::notation::exact;
 use replicarium_engine::replication::{Edit, Policy, PolicyChange};
 use replicarium_engine::sim::{ClientId, Content, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId};
-use replicarium_engine::world::{Command, CopyCount, FileRequest, Placement, ReadFrom};
+use replicarium_engine::world::{Command, CopyCount, FileRequest, FirstCopies, Placement, ReadFrom};
 
 use crate::syntax::keywords::DirectionWord;
 
@@ -252,6 +252,9 @@ fn placement_text(placement: Placement) -> String {
         Placement::EveryServer => String::new(),
         Placement::OneServer(server) => format!(", copies = \"one server {server}\""),
         Placement::Ring { factor } => format!(", copies = {factor}"),
+        Placement::Adjustable(FirstCopies::Including(server, count)) => {
+            format!(", copies = \"{count} including {server}\"")
+        }
         Placement::Adjustable(_) => format!("{}, adjustable = true", placement_text(placement.fixed())),
     }
 }
@@ -302,6 +305,7 @@ mod tests {
             r#"set_copies = { file = "a", copies = 2, server = "S3" }"#,
             r#"set_copies = { file = "a", copies = "every server" }"#,
             r#"write = { file = "a", text = "b", copies = 2, adjustable = true }"#,
+            r#"write = { file = "a", text = "b", copies = "2 including S3" }"#,
             "disk = { server = \"S1\", slow_factor = 20 }",
             "clock = { server = \"S1\", offset = \"-20 ms\", drift_ppm = -500 }",
             "cut = [\"S1\", \"client 1\"]",

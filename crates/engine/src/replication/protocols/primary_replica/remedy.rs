@@ -117,7 +117,7 @@ impl settings::SaferSetting<Settings> for SettingRemedy {
             Self::AcksOfAll => "wait for acks from all in-sync replicas".to_owned(),
             Self::AckOnDisk => "acknowledge updates only once they are on disk".to_owned(),
             Self::AckApplied => "acknowledge updates only once they are applied".to_owned(),
-            Self::MinInSync { servers } => format!("refuse writes with fewer than {servers} servers in sync"),
+            Self::MinInSync { servers } => format!("refuse a write that fewer than {servers} servers can store"),
         }
     }
 }
