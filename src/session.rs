@@ -6,8 +6,8 @@ pub use replicarium_scenario::{
 pub use replicarium_session::analysis::{
     Audit, AuditFindings, AuditSettings, Comparison, Contender, Counterexample, CounterexampleStep, Coverage, DataLoss,
     DatabaseAnswer, DatabaseError, DatabaseFailure, DatabaseRemedy, DatabaseRow, DatabaseSearch, Doubt, Explanation,
-    Fault, Finding, Harm, HarmDone, Outage, Progress, Remedies, Remedy, RemedyChange, Search, SearchError, SearchFault,
-    SearchGoal, SearchRemedy, SearchResult, SearchSettings, Side, Trouble, WhyError, WriteOutage,
+    Fault, Finding, Fix, Harm, HarmDone, Outage, Progress, Remedies, Remedy, RemedyChange, Search, SearchError,
+    SearchFault, SearchGoal, SearchRemedy, SearchResult, SearchSettings, Side, Trouble, WhyError, WriteOutage,
 };
 pub use replicarium_session::{
     ENGINE_VERSION, EventList, ExpectationResult, Fulfilment, LinkError, RunIsFull, Session, StepResult, Stop,

@@ -247,7 +247,7 @@ test("why tells the steps and the remedy; the audit tells single points of failu
   assert.ok(why.steps.some((step) => step.sentence.includes("S1 was killed")));
   assert.ok(why.remedy.changes.length > 0, why.remedy.sentence);
   // The learner's own command is no part of the text, but the remedy is a setting over it.
-  assert.deepEqual(why.remedy.settings, ["files[2].copies=2"]);
+  assert.deepEqual(why.remedy.settings, ['files[2].copies="2 including S1"']);
   assert.equal(why.causes.necessary.length, 1);
   assert.equal(why.remedy.withholds, false);
   assert.ok(why.remedy.told.versionWith >= why.remedy.told.versionBefore);

@@ -76,7 +76,7 @@ fn why_reports_the_steps_and_a_remedy() {
     assert!(text.contains("How to prevent it"), "{text}");
     // The remedy is a valid `--set` option, and it keeps the file as claimed.
     let setting = report["remedy"]["settings"][0].as_str().unwrap();
-    assert_eq!(setting, "files[1].copies=2");
+    assert_eq!(setting, "files[1].copies=\"2 including S1\"");
     assert!(text.contains(&format!("  --set '{setting}'\n")), "{text}");
     let saved = replicarium(&["run", path, "--json", "--set", setting]).json();
     let row = saved["ledger"]["rows"].as_array().unwrap().iter().find(|row| row["file"] == "only.txt").unwrap();
@@ -162,6 +162,17 @@ fn why_needs_no_name_if_only_one_file_has_a_problem() {
         why_at("3 s").refusal(),
         "several files have a problem; name one after the scenario, such as \"a\" or \"b\""
     );
+}
+
+#[test]
+fn why_explains_lost_data_before_a_service() {
+    let scenario = crate::scratch("lost-and-down.toml");
+    let text = "version = 2\nuntil = '4 s'\ncluster.servers = 1\nfiles = [{ name = 'db', text = 'x' }]
+        services = [{ name = 'web', reads = 'db', traffic = 5 }]\nat = [{ time = '1 s', kill = 'S1' }]";
+    std::fs::write(&scenario, text).unwrap();
+    let ended = replicarium(&["why", scenario.to_str().unwrap()]);
+    assert!(ended.out.starts_with("db: lost after it was acknowledged\n"), "{}", ended.out);
+    assert!(ended.err.contains("also a problem with \"web\""), "{}", ended.err);
 }
 
 #[test]

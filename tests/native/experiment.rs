@@ -7,8 +7,8 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_session::analysis::{
-    Audit, AuditSettings, DatabaseFailure, DatabaseSearch, Fault, Harm, Remedies, Remedy, RemedyChange, Search,
-    SearchFault, SearchGoal, SearchSettings,
+    Audit, AuditSettings, BackupChange, DatabaseFailure, DatabaseSearch, Fault, Harm, Remedies, Remedy, RemedyChange,
+    Search, SearchFault, SearchGoal, SearchSettings,
 };
 use replicarium_systems::{Configuration, System};
 
@@ -120,7 +120,7 @@ fn a_backup_that_died_with_its_server_is_moved_off_site() {
     let plan =
         "at = [{ time = '1 s', kill = 'S1' }, { time = '1.1 s', restart = 'S1' }, { time = '2 s', restore = {} }]";
     let design = format!("{FILE}\ncluster.servers = 1\nbackups = [{{ name = 'dump', server = 'S1', every = '5 s' }}]");
-    let Remedy { changes, settings, .. } = remedy(&design, plan);
-    assert_eq!(changes, [RemedyChange::OffSiteBackups]);
+    let Remedy { fix, settings, .. } = remedy(&design, plan);
+    assert_eq!(fix.changes(), [RemedyChange::Backup(BackupChange::OffSite)]);
     assert_eq!(settings[0].to_string(), r#"backups[1]={ name = "dump", every = "5 s" }"#);
 }

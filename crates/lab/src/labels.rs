@@ -278,11 +278,13 @@ pub(crate) fn uncapitalised(sentence: &str) -> String {
 
 /// Capitalises one of the engine's messages and adds a full stop if it needs one.
 pub(crate) fn sentence(message: &str) -> String {
-    let mut letters = message.chars();
-    let first: String = letters.next().map_or_default(|letter| letter.to_uppercase().collect());
-    let rest: String = letters.collect();
-    let end = if rest.ends_with(['.', '!', '?']) { "" } else { "." };
-    format!("{first}{rest}{end}")
+    let end = if message.ends_with(['.', '!', '?']) { "" } else { "." };
+    capitalised(message) + end
+}
+
+pub(crate) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 /// Shortens a name to `limit` characters. It drops the middle, so that the extension stays visible.

@@ -44,8 +44,8 @@ pub(crate) struct Shared {
 pub struct FixedRun {
     /// The searched run, repeated with the fixes up to the same moment.
     pub session: Session,
-    /// The last fix, as a sentence.
-    pub instruction: String,
+    /// The title of the last fix.
+    pub title: String,
     /// The commands that the original run was given, as the fixes change them.
     pub(crate) commands: Vec<TimedCommand>,
 }

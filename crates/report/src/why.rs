@@ -26,7 +26,7 @@ pub struct WhyReport {
     pub remedy: RemedyReport,
 }
 
-/// The faults that caused a problem, found by repeating the run with fewer faults.
+/// What caused a problem, found by repeating the run with some of its commands left out.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -37,6 +37,8 @@ pub struct CausesReport {
     pub necessary: Vec<u64>,
     /// Faults that cause the problem together with the necessary ones, but that other faults of the run can replace.
     pub contributing: Vec<u64>,
+    /// The other commands without which the problem does not occur, such as a deletion or a promotion.
+    pub actions: Vec<u64>,
     /// The number of faults that had occurred by then.
     pub faults: usize,
     /// The number of those faults that are known to be needed or not needed.
@@ -149,6 +151,7 @@ impl From<&Causes> for CausesReport {
             sentence: causes.sentence.clone(),
             necessary: causes.necessary.iter().map(|event| event.0).collect(),
             contributing: causes.contributing.iter().map(|event| event.0).collect(),
+            actions: causes.actions.iter().map(|event| event.0).collect(),
             faults: causes.faults,
             tested: causes.tested,
             is_complete: causes.is_complete,
@@ -167,7 +170,7 @@ impl From<&RemediesFound> for RemedyReport {
         let remedy = found.remedy.as_ref();
         Self {
             sentence: found.sentence.clone(),
-            changes: remedy.map_or_default(changes),
+            changes: remedy.map_or_default(|remedy| remedy.fix.clauses()),
             settings: remedy.map_or_default(settings),
             evidence: remedy.map(|remedy| remedy.evidence.sentence.clone()),
             confirmation: remedy.map(|remedy| remedy.confirmation.clone()),
@@ -184,17 +187,13 @@ impl From<&Remedy> for AlternativeReport {
     fn from(remedy: &Remedy) -> Self {
         Self {
             sentence: remedy.sentence.clone(),
-            changes: changes(remedy),
+            changes: remedy.fix.clauses(),
             settings: settings(remedy),
             evidence: remedy.evidence.sentence.clone(),
             confirmation: remedy.confirmation.clone(),
             told: ToldReport::from(&remedy.evidence),
         }
     }
-}
-
-fn changes(remedy: &Remedy) -> Vec<String> {
-    remedy.changes.iter().map(|change| change.describe()).collect()
 }
 
 fn settings(remedy: &Remedy) -> Vec<String> {

@@ -1,5 +1,6 @@
 //! Faults that were only tried, in a copy of the world.
 
+use std::fmt;
 use std::rc::Rc;
 
 use replicarium_engine::sim::ServerId;
@@ -50,10 +51,26 @@ pub struct ShownTrials {
     pub attack: Vec<String>,
 }
 
+/// The words for one command of an attack.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StepLabel {
+    /// An imperative, as in "stop S1".
+    pub action: String,
+    /// A predicate of its object, as in "keeps its disk".
+    pub effect: Option<&'static str>,
+}
+
+impl fmt::Display for StepLabel {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.action)?;
+        self.effect.map_or(Ok(()), |effect| write!(formatter, ", which {effect}"))
+    }
+}
+
 /// One command of an attack, and the copies after it.
 #[derive(Clone, Debug)]
 pub struct AttackStep {
-    pub label: String,
+    pub label: StepLabel,
     /// If it is a write that its client never saw succeed, the servers that have it in the end.
     pub unacknowledged_on: Option<Vec<ServerId>>,
     pub rows: Vec<Rc<FileRow>>,
@@ -87,9 +104,8 @@ impl Fix {
         let wordings = [
             format!("A tested fix: {description}. {cost}"),
             format!("A tested fix: {description}."),
-            format!("There is a tested fix. {cost}"),
-            "There is a tested fix.".to_owned(),
-            String::new(),
+            format!("Fix: {description}."),
+            "Details has a tested fix.".to_owned(),
         ];
         wordings.map(|text| text.trim().to_owned()).into()
     }

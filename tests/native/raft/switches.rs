@@ -79,7 +79,7 @@ fn why_offers_the_membership_rule_as_the_remedy() {
     let mut remedies = Remedies::new(&competing_changes(false), "notes.txt").expect("the file is lost");
     while remedies.step().is_some() {}
     let expected = RemedyChange::Rule(PolicyRemedy::Control(ControlRemedy::CommitBeforeChange));
-    assert_eq!(remedies.finish().remedy.map(|remedy| remedy.changes), Some(vec![expected]));
+    assert_eq!(remedies.finish().remedy.map(|remedy| remedy.fix.changes().to_vec()), Some(vec![expected]));
 }
 
 #[test]

@@ -44,6 +44,10 @@ fn a_remedy_raises_the_command_that_took_the_copies_away() {
     let mut remedies = search.remedies().expect("it has found a loss");
     remedies.go_on(|| true);
     let remedy = remedies.remedy().unwrap_or_else(|| panic!("{}", remedies.sentence()));
-    assert!(remedy.changes.contains(&RemedyChange::Copies { copies: 2 }), "{}", remedy.advice);
+    assert!(
+        remedy.fix.changes().iter().any(|change| matches!(change, RemedyChange::Copies { copies: 2, .. })),
+        "{}",
+        remedy.advice
+    );
     assert_eq!(remedy.coverage.fewest_disks(), Some(2));
 }

@@ -22,7 +22,7 @@ fn a_file_that_was_reduced_to_one_copy_should_have_kept_two() {
 #[test]
 fn a_copy_that_came_too_late_should_have_been_there_from_the_start() {
     let session = story(ON_S1, "copies = 3", &[at("101 ms", "kill = \"S1\"")]);
-    assert_eq!(lines(&remedy_by_settings(&session, "a")), ["files[1].copies=2"]);
+    assert_eq!(lines(&remedy_by_settings(&session, "a")), ["files[1].copies=\"2 including S1\""]);
 }
 
 #[test]
@@ -31,20 +31,20 @@ fn a_file_that_lost_its_new_copy_too_needs_a_third() {
         story(ON_S1, "copies = 2, server = \"S3\"", &[at("2 s", "kill = \"S1\""), at("2 s", "kill = \"S3\"")]);
     let summary = explained(&session, "a").summary;
     assert!(summary.contains("the disks of S1 and S3 were lost"), "{summary}");
-    assert_eq!(changes(&session, "a"), [RemedyChange::Copies { copies: 3 }]);
+    assert_eq!(changes(&session, "a"), [super::copies("a", 3)]);
 }
 
 #[test]
 fn a_setting_that_only_moves_a_copy_away_from_the_faults_is_no_remedy() {
     let session =
         story(ON_S1, "copies = 2, server = \"S2\"", &[at("2 s", "kill = \"S1\""), at("2.1 s", "kill = \"S2\"")]);
-    assert_eq!(changes(&session, "a"), [RemedyChange::Copies { copies: 3 }]);
+    assert_eq!(changes(&session, "a"), [super::copies("a", 3)]);
 }
 
 #[test]
 fn two_raft_copies_need_a_third() {
     let session = story(ON_S1, "copies = 2", &[at("2 s", "kill = \"S1\""), "[protocol]\nname = \"raft\"\n".to_owned()]);
-    assert_eq!(changes(&session, "a"), [RemedyChange::Copies { copies: 3 }]);
+    assert_eq!(changes(&session, "a"), [super::copies("a", 3)]);
 }
 
 #[test]
@@ -66,10 +66,7 @@ fn the_default_of_a_rule_that_caused_the_loss_is_offered() {
 fn a_remedy_drops_the_server_that_was_told_to_give_up_its_copy() {
     let kills = [at("2 s", "kill = \"S1\""), at("2 s", "kill = \"S2\"")];
     let session = story("", "copies = 2, server = \"S3\"", &kills);
-    assert_eq!(
-        lines(&remedy_by_settings(&session, "a")),
-        ["at[1].set_copies={ file = \"a\", copies = \"every server\" }"]
-    );
+    assert_eq!(lines(&remedy_by_settings(&session, "a")), ["at[1].set_copies={ file = \"a\", copies = 3 }"]);
 }
 
 #[test]

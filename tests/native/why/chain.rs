@@ -123,7 +123,7 @@ fn apportioned_reads_fix_a_stale_read_when_the_tail_is_unreachable() {
     let report = remedy(&session, "a");
     assert_eq!(lines(&remedy_by_settings(&session, "a")), ["protocol.apportioned_reads=true"]);
     // Reading from the primary is cheaper, but such a read gets no answer.
-    assert_eq!(report.alternative.expect("a refusal").changes, [RemedyChange::ReadFromPrimary]);
+    assert_eq!(report.alternative.expect("a refusal").fix.changes(), [RemedyChange::ReadFromPrimary]);
 }
 
 #[test]

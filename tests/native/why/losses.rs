@@ -13,10 +13,10 @@ fn one_copy_killed() {
     assert!(found.summary.contains("only S1 had it on disk"), "{}", found.summary);
     let report = remedy(&session, "draft.txt");
     assert_eq!(
-        report.remedy.as_ref().map(|remedy| remedy.changes.as_slice()),
-        Some([RemedyChange::Copies { copies: 2 }].as_slice())
+        report.remedy.as_ref().map(|remedy| remedy.fix.changes()),
+        Some([super::copies("draft.txt", 2)].as_slice())
     );
-    assert!(report.sentence.starts_with("Keep 2 copies of the file. The cost is"), "{}", report.sentence);
+    assert!(report.sentence.starts_with("Keep 2 copies of draft.txt. The cost is"), "{}", report.sentence);
     let mut saved = with_policy(Policy::default(), &[NOTES, ("draft.txt", Placement::EveryServer)]);
     give(&mut saved, Command::Kill { server: S1 });
     run(&mut saved, 900);
@@ -153,8 +153,7 @@ fn rot_of_the_only_copy() {
     assert_eq!(kinds(&session, &found), ["UpdateLogged", "OperationDone", "CopyRotted"]);
     let report = remedy(&session, "draft.txt");
     let found = report.remedy.expect("more copies save it");
-    assert_eq!(found.changes, [RemedyChange::Copies { copies: 2 }]);
-    assert!(found.confirmation.contains("is then on S2 and S3"), "{}", found.confirmation);
+    assert_eq!(found.fix.changes(), [super::copies("draft.txt", 2)]);
 }
 
 #[test]
@@ -193,7 +192,7 @@ fn manual_promotion_of_a_server_that_lacks_updates() {
     let report = remedy(&session, "notes.txt");
     let found = report.remedy.expect("to wait for S1 or S2 keeps the update, and refuses the one in its place");
     assert_eq!(
-        (found.changes.as_slice(), found.evidence.commands_skipped),
+        (found.fix.changes(), found.evidence.commands_skipped),
         ([control(ControlRemedy::AutomaticFailover)].as_slice(), 1)
     );
 }
@@ -228,7 +227,7 @@ fn two_primaries_without_fencing() {
     );
     // The client is cut off from the coordinator, however many nodes that has, so it can't find the new primary.
     let found = remedy(&session, "notes.txt").remedy.expect("fencing helps");
-    assert_eq!((found.changes.as_slice(), found.withholds), ([own(SettingRemedy::Fencing)].as_slice(), true));
+    assert_eq!((found.fix.changes(), found.withholds), ([own(SettingRemedy::Fencing)].as_slice(), true));
     assert_ne!(verdict(&two_primaries(true), "notes.txt"), Verdict::LostAcknowledged);
 }
 
@@ -262,8 +261,8 @@ fn a_single_server_needs_two_changes() {
     give(&mut session, Command::Kill { server: S1 });
     run(&mut session, 300);
     let report = remedy(&session, "draft.txt");
-    let found = report.remedy.map(|remedy| remedy.changes);
-    assert_eq!(found, Some(vec![RemedyChange::Copies { copies: 2 }, RemedyChange::OneMoreServer]));
+    let found = report.remedy.map(|remedy| remedy.fix.changes().to_vec());
+    assert_eq!(found, Some(vec![super::copies("draft.txt", 2), RemedyChange::OneMoreServer]));
 }
 
 #[test]
@@ -310,7 +309,7 @@ fn the_in_sync_set_shrinks_to_the_primary_which_is_killed() {
     );
     let report = remedy(&session, "notes.txt");
     let found = report.remedy.expect("to refuse the write keeps what was acknowledged");
-    assert_eq!(found.changes, [own(SettingRemedy::MinInSync { servers: 2 })]);
+    assert_eq!(found.fix.changes(), [own(SettingRemedy::MinInSync { servers: 2 })]);
     assert_eq!((found.evidence.before.acknowledged, found.evidence.with.acknowledged), (2, 1));
     assert_ne!(verdict(&last_in_sync(2), "notes.txt"), Verdict::LostAcknowledged);
 }
@@ -342,7 +341,7 @@ fn semi_synchronous_replication_that_degraded() {
     // A fourth server would be cut off like the other replicas.
     let report = remedy(&session, "notes.txt");
     let found = report.remedy.expect("to wait keeps what was acknowledged");
-    assert_eq!((found.changes.as_slice(), found.withholds), ([own(SettingRemedy::WaitForAcks)].as_slice(), true));
+    assert_eq!((found.fix.changes(), found.withholds), ([own(SettingRemedy::WaitForAcks)].as_slice(), true));
     assert!(
         found.sentence.contains("plus one fewer acknowledged write or deletion in this run."),
         "{}",

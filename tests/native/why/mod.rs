@@ -6,10 +6,12 @@ mod cases;
 mod causes;
 mod chain;
 mod deletion;
+mod fixes;
 mod incidents;
 mod losses;
 mod outages;
 mod remedies;
+mod services;
 mod statements;
 mod systems;
 mod texts;
@@ -44,6 +46,10 @@ fn own(remedy: SettingRemedy) -> RemedyChange {
 }
 
 /// A change of the failure-handling settings.
+fn copies(file: &str, copies: u8) -> RemedyChange {
+    RemedyChange::Copies { files: vec![file.to_owned()], copies }
+}
+
 fn control(remedy: ControlRemedy) -> RemedyChange {
     RemedyChange::Rule(PolicyRemedy::Control(remedy))
 }
@@ -94,7 +100,7 @@ fn explained(session: &Session, file: &str) -> Explanation {
     for step in &found.steps {
         println!("   {} {} {}", step.event, step.at, step.sentence);
     }
-    let necessary = found.causes.as_ref().map_or(0, |causes| causes.necessary.len());
+    let necessary = found.causes.as_ref().map_or(0, |causes| causes.necessary.len() + causes.actions.len());
     assert!((2..=8 + necessary).contains(&found.steps.len()), "{found:#?}");
     assert!(found.steps.windows(2).all(|pair| pair[0].event < pair[1].event && pair[0].at <= pair[1].at));
     for step in &found.steps {
@@ -121,7 +127,7 @@ fn remedy(session: &Session, file: &str) -> RemediesFound {
 }
 
 fn changes(session: &Session, file: &str) -> Vec<RemedyChange> {
-    remedy(session, file).remedy.map_or_default(|remedy| remedy.changes)
+    remedy(session, file).remedy.map_or_default(|remedy| remedy.fix.changes().to_vec())
 }
 
 /// The sentences of the faults that the reruns have established as causes.

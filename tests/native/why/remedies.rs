@@ -29,7 +29,7 @@ fn assert_refusal_beats_a_server(setup: &str, plan: &[String], zones: &str, expe
     run(&mut lucky, 5_000);
     assert_ne!(verdict(&lucky, "a"), Verdict::LostAcknowledged);
     let found = remedy_by_settings(&session, "a");
-    assert_eq!((found.changes.as_slice(), found.withholds), ([own(expected)].as_slice(), true));
+    assert_eq!((found.fix.changes(), found.withholds), ([own(expected)].as_slice(), true));
 }
 
 const ALL: [&str; 3] = ["S1", "S2", "S3"];
@@ -81,7 +81,7 @@ fn refusing_the_first_write_of_a_new_file_is_a_remedy() {
     let write = at("1500 ms", "write = { file = \"b\", text = \"new\" }");
     let session = story("", &[each("100 ms", "crash", &["S2", "S3"]), write, at("3 s", "kill = \"S1\"")]);
     let found = remedy(&session, "b").remedy.expect("a refusal");
-    assert_eq!((found.changes.as_slice(), found.withholds), ([own(Own::MinInSync { servers: 2 })].as_slice(), true));
+    assert_eq!((found.fix.changes(), found.withholds), ([own(Own::MinInSync { servers: 2 })].as_slice(), true));
     assert_eq!(found.evidence.with.acknowledged, 0);
 }
 
@@ -99,7 +99,7 @@ fn a_server_in_another_zone_keeps_a_cluster_in_one_zone_available() {
         let setup = format!("[cluster]\nzones = [\"A\", \"A\", \"A\"]\n{protocol}");
         let session = story(&setup, &[at("1 s", "zone_outage = \"A\"")]);
         assert_eq!(explained(&session, "a").trouble, Trouble::Unavailable);
-        assert_eq!(remedy_by_settings(&session, "a").changes, [RemedyChange::OneMoreServer]);
+        assert_eq!(remedy_by_settings(&session, "a").fix.changes(), [RemedyChange::OneMoreServer]);
     }
 }
 
@@ -118,11 +118,8 @@ fn two_copies_are_enough_for_the_draft_on_the_front_page() {
     give(&mut session, Command::Kill { server: S1 });
     run(&mut session, 1_000);
     let found = remedy(&session, "draft.txt").remedy.expect("a second copy saves it");
-    assert_eq!(lines(&found), ["files[2].copies=2"]);
-    assert_eq!(
-        found.confirmation,
-        "It also works with 7 other seeds. The file is then on S2 and S3, and the test moved the same number of faults to its new servers."
-    );
+    assert_eq!(lines(&found), ["files[2].copies=\"2 including S1\""]);
+    assert!(found.evidence.sentence.contains("draft.txt is intact, but at risk"), "{}", found.evidence.sentence);
 }
 
 #[test]
@@ -132,7 +129,7 @@ fn copies_that_merely_land_on_other_servers_are_not_a_remedy() {
         let rows = run_text(&setup).view().ledger.rows;
         let kills = rows[0].copies.iter().map(|(server, _)| at("1 s", &format!("kill = \"{server}\"")));
         let session = run_text(&[setup, kills.collect::<Vec<_>>().concat()].concat());
-        assert_eq!(changes(&session, "a"), [RemedyChange::Copies { copies: 3 }]);
+        assert_eq!(changes(&session, "a"), [super::copies("a", 3)]);
     }
 }
 

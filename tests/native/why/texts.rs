@@ -9,13 +9,13 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, Placement};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session;
-use replicarium_session::analysis::{Remedy, RemedyChange, Trouble};
+use replicarium_session::analysis::{Remedy, Trouble};
 
 use super::{causes, control, explained, kinds, own, remedy};
 
 const HEAD: &str = "version = 1\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\nseed = 7\n";
 
-fn run_scenario(scenario: Scenario) -> Session {
+pub(super) fn run_scenario(scenario: Scenario) -> Session {
     let scenario = Arc::new(scenario);
     let mut session = Session::new(&scenario, scenario.seed);
     session.advance(session.start() + scenario.until);
@@ -200,7 +200,7 @@ fn a_write_that_stays_pending_does_not_count_as_saved() {
     let report = remedy(&session, "a");
     if let Some(found) = &report.remedy {
         // If both replicas had to acknowledge, no write would ever succeed.
-        assert_ne!(found.changes, [own(Own::AcksOf { replicas: 2 })]);
+        assert_ne!(found.fix.changes(), [own(Own::AcksOf { replicas: 2 })]);
         assert!(!found.withholds && found.evidence.with.version >= found.evidence.before.version, "{found:#?}");
         assert!(!found.evidence.sentence.contains("not acknowledged yet"), "{found:#?}");
     }
@@ -221,7 +221,7 @@ fn a_server_in_a_new_zone_is_not_a_remedy_if_every_zone_fails() {
     assert_eq!(explained(&session, "a").trouble, Trouble::Lost);
     let found = remedy_by_settings(&session, "a");
     // With acks from disk the write is not acknowledged before the outage.
-    assert_eq!((found.changes.as_slice(), found.withholds), ([own(Own::AckOnDisk)].as_slice(), true));
+    assert_eq!((found.fix.changes(), found.withholds), ([own(Own::AckOnDisk)].as_slice(), true));
     assert_eq!(lines(&found), ["protocol.ack_when=\"on disk\""]);
 }
 
@@ -238,7 +238,7 @@ fn a_remedy_that_withholds_the_ack_says_so() {
     let session = run_text(&text.concat());
     assert_eq!(explained(&session, "a").trouble, Trouble::Lost);
     let found = remedy_by_settings(&session, "a");
-    assert_eq!((found.changes.as_slice(), found.withholds), ([own(Own::WaitForAcks)].as_slice(), true));
+    assert_eq!((found.fix.changes(), found.withholds), ([own(Own::WaitForAcks)].as_slice(), true));
     assert!(
         found.sentence.ends_with("plus one fewer acknowledged write or deletion in this run."),
         "{}",
@@ -313,11 +313,11 @@ fn copies_are_overridden_where_the_scenario_sets_them() {
     let kill = at("1 s", "kill = \"S1\"");
     let opening = format!("until = \"3 s\"\n{FILE}copies = \"one server S1\"\n{kill}");
     let found = remedy_by_settings(&run_text(&opening), "a");
-    assert_eq!(found.changes, [RemedyChange::Copies { copies: 2 }]);
-    assert_eq!(lines(&found), ["files[1].copies=2"]);
+    assert_eq!(found.fix.changes(), [super::copies("a", 2)]);
+    assert_eq!(lines(&found), ["files[1].copies=\"2 including S1\""]);
     let write = at("100 ms", "write = { file = \"b\", text = \"x\", copies = \"one server S1\" }");
     let planned = format!("until = \"3 s\"\n{FILE}{write}{kill}");
-    assert_eq!(lines(&remedy_by_settings(&run_text(&planned), "b")), ["at[1].write.copies=2"]);
+    assert_eq!(lines(&remedy_by_settings(&run_text(&planned), "b")), ["at[1].write.copies=\"2 including S1\""]);
 }
 
 #[test]
@@ -335,6 +335,6 @@ fn a_remedy_that_settings_cannot_express_has_no_settings() {
     ];
     let session = run_text(&text.concat());
     let found = remedy(&session, "a").remedy.expect("no promotion by hand keeps it");
-    assert_eq!(found.changes, [control(ControlRemedy::AutomaticFailover)]);
+    assert_eq!(found.fix.changes(), [control(ControlRemedy::AutomaticFailover)]);
     assert_eq!(found.settings, [], "the promotion that the scenario plans has to be left out too");
 }

@@ -125,7 +125,7 @@ fn an_audit_finds_the_same_with_slow_heartbeats() {
             let report = audited(&opened(&format!(
                 "{FILE}cluster.coordinators = 3\nprotocol.name = '{protocol}'\npolicy.heartbeat_every = '{heartbeat}'"
             )));
-            assert_eq!(report.notes, [] as [&str; 0]);
+            assert_eq!(report.notes.len(), 1, "{:?}", report.notes);
             report.survived
         };
         let usual = survived("50 ms");
@@ -152,7 +152,7 @@ fn why_finds_the_same_remedy_for_a_lost_write_with_slow_heartbeats() {
         ));
         let mut remedies = Remedies::new(&session, "a").expect("the file is lost");
         while remedies.step().is_some() {}
-        remedies.finish().remedy.expect("there is a remedy").changes
+        remedies.finish().remedy.expect("there is a remedy").fix.changes().to_vec()
     };
     assert_eq!([remedy(2_000), remedy(60_000)], [remedy(50), remedy(50)]);
 }

@@ -27,6 +27,8 @@ pub(crate) enum BranchAct {
     },
     /// Plays a run as a new branch.
     Start(Box<Session>),
+    /// Like `Start`, with the branch's name.
+    StartNamed(Box<Session>, String),
     /// Continues, paused, in the run that the fixes of this search have led to.
     StartFixed(Searched, Rc<FixedRun>),
     /// Continues, paused, in the saved run with this ID.

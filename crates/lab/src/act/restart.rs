@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use replicarium_engine::world::CopyCount;
-use replicarium_scenario::{Override, Scenario};
-use replicarium_session::analysis::RemediedRun;
+use replicarium_scenario::Scenario;
+use replicarium_session::analysis::Remedy;
+use replicarium_table::redesign::Redesign;
 
 use super::Act;
 
@@ -19,13 +20,12 @@ pub(crate) enum RestartAct {
     WithSetting(Arc<Scenario>, String),
     /// Restarts with this variation of the scenario, counted from 1, or with the original.
     Variation(Option<usize>),
-    /// Restarts with a remedy found by *Why*. It has no settings if it changes one of the user's commands.
-    WithRemedy {
-        settings: Vec<Override>,
-        run: RemediedRun,
-    },
+    /// Restarts with a remedy found by *Why*.
+    WithRemedy(Box<Remedy>),
     /// Restarts with this many copies of the file of this name.
     WithCopies(String, CopyCount),
+    /// Repeats the run with a design that the table has asked for.
+    Redesigned(Redesign),
     WithSeed(u64),
     /// Restarts with these keys and values, and sends a message if that succeeds.
     WithPolicy {

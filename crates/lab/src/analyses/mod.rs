@@ -110,6 +110,11 @@ impl Analyses {
         self.why = None;
     }
 
+    #[cfg(test)]
+    pub(crate) fn question(&self) -> &Question {
+        self.why.as_ref().expect("the dialog is open")
+    }
+
     pub(crate) fn why_paused_playback(&self) -> bool {
         self.why.as_ref().is_some_and(|question| question.paused_playback)
     }

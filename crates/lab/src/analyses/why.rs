@@ -1,10 +1,12 @@
 //! Explains why a file is lost, stale or unavailable, with the chain of events and a change that would have saved it.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use replicarium_engine::sim::Time;
+use replicarium_scenario::Scenario;
 use replicarium_session::Session;
-use replicarium_session::analysis::{CauseSearch, Explanation, Progress, RemediedRun, Remedies, Remedy};
+use replicarium_session::analysis::{CauseSearch, Explanation, Progress, Remedies, Remedy, WhyError};
 use yew::prelude::*;
 
 use crate::act::{Act, AnalysisAct, PlaybackAct, RestartAct};
@@ -15,6 +17,7 @@ use crate::labels;
 pub(crate) struct Question {
     causes: Option<CauseSearch>,
     remedies: Option<Remedies>,
+    scenario: Arc<Scenario>,
     pub(crate) shown: Shown,
     /// Whether opening the dialog paused playback, which then resumes when it closes.
     pub(crate) paused_playback: bool,
@@ -39,29 +42,32 @@ pub(crate) struct Shown {
 #[derive(Debug, PartialEq)]
 struct Report {
     sentence: String,
-    best: Option<Fix>,
-    alternative: Option<Fix>,
+    best: Option<Offer>,
+    alternative: Option<Offer>,
 }
 
 #[derive(Debug, PartialEq)]
-struct Fix {
+struct Offer {
     remedy: Remedy,
-    run: Option<RemediedRun>,
+    can_rerun: bool,
 }
 
 impl Report {
-    fn from_remedies(remedies: &Remedies) -> Self {
+    fn from_remedies(remedies: &Remedies, scenario: &Arc<Scenario>) -> Self {
         let found = remedies.finish();
-        let fix = |remedy: Remedy| Fix { run: remedies.run_with(&remedy), remedy };
-        Self { sentence: found.sentence, best: found.remedy.map(fix), alternative: found.alternative.map(fix) }
+        let offer = |remedy: Remedy| Offer { can_rerun: remedy.fix.applied_to(scenario).is_some(), remedy };
+        Self { sentence: found.sentence, best: found.remedy.map(offer), alternative: found.alternative.map(offer) }
     }
 }
 
 impl Question {
     pub(crate) fn new(session: &Session, file: &str, paused_playback: bool) -> Self {
         let causes = CauseSearch::new(session, file);
-        let explanation =
-            causes.as_ref().map(|causes| Rc::new(causes.explanation().clone())).map_err(ToString::to_string);
+        let explanation = match &causes {
+            Ok(causes) => Ok(Rc::new(causes.explanation().clone())),
+            Err(WhyError::NothingWrong(_)) => Err(session.health_summary(file)),
+            Err(error) => Err(error.to_string()),
+        };
         let shown = Shown {
             file: file.to_owned(),
             start: session.start(),
@@ -70,7 +76,13 @@ impl Question {
             progress: None,
             report: None,
         };
-        Self { causes: causes.ok(), remedies: None, shown, paused_playback }
+        Self { causes: causes.ok(), remedies: None, scenario: Arc::clone(session.scenario()), shown, paused_playback }
+    }
+
+    /// The remedy that has a button.
+    #[cfg(test)]
+    pub(crate) fn offered_remedy(&self) -> Option<&Remedy> {
+        self.shown.report.as_ref()?.best.as_ref().filter(|offer| offer.can_rerun).map(|offer| &offer.remedy)
     }
 
     /// Starts the search for the cheapest change that would have saved the file.
@@ -95,7 +107,7 @@ impl Question {
         while self.shown.report.is_none() {
             match remedies.go_on(&mut has_time) {
                 Some(progress) => self.shown.progress = Some(progress),
-                None => self.shown.report = Some(Rc::new(Report::from_remedies(remedies))),
+                None => self.shown.report = Some(Rc::new(Report::from_remedies(remedies, &self.scenario))),
             }
             if !has_time() {
                 break;
@@ -180,19 +192,17 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
 }
 
 /// The evidence for a remedy, its settings, and the button that applies it.
-fn evidence(Fix { remedy, run }: &Fix, act: &Callback<Act>) -> Html {
+fn evidence(Offer { remedy, can_rerun }: &Offer, act: &Callback<Act>) -> Html {
     let lines: Vec<String> = remedy.settings.iter().map(ToString::to_string).collect();
-    let settings = remedy.settings.clone();
-    let onclick = run.clone().map(|run| {
-        act.reform(move |_| Act::Restart(RestartAct::WithRemedy { settings: settings.clone(), run: run.clone() }))
-    });
+    let offered = Box::new(remedy.clone());
+    let onclick = act.reform(move |_| Act::Restart(RestartAct::WithRemedy(offered.clone())));
     html! {
         <>
             <p class="pane-note">{ format!("{} {}", remedy.evidence.sentence, remedy.confirmation) }</p>
             if !lines.is_empty() {
                 <pre class="settings" title="You can type this line as a command" data-testid="remedy-settings">{ lines.join("\n") }</pre>
             }
-            if onclick.is_some() {
+            if *can_rerun {
                 <button class="next" data-testid="run-remedy" {onclick}>{ "Rerun with this fix" }</button>
             }
         </>

@@ -2,6 +2,7 @@
 //!
 //! It reads the settings that are in effect, so it doesn't matter whether they came from a scenario or a command.
 
+use replicarium_engine::replication::ProtocolKind;
 use replicarium_engine::sim::{Span, ZoneId};
 use replicarium_engine::world::Command;
 use replicarium_session::{Session, command_label};
@@ -23,11 +24,18 @@ pub(super) struct Difference {
     pub(super) subject: String,
     /// How each run is named after it.
     names: [String; 2],
+    /// Both names, as in "Acks required: none vs. 1".
+    title: String,
 }
 
 impl Difference {
     fn new(label: &str, values: [String; 2]) -> Self {
-        Self { subject: labels::uncapitalised(label), names: values.map(|value| format!("{label}: {value}")) }
+        let title = format!("{label}: {} vs. {}", values[0], values[1]);
+        Self { subject: labels::uncapitalised(label), names: values.map(|value| format!("{label}: {value}")), title }
+    }
+
+    fn between(subject: &str, names: [String; 2]) -> Self {
+        Self { subject: subject.to_owned(), title: names.join(" vs. "), names }
     }
 }
 
@@ -40,24 +48,24 @@ pub(super) fn differences(runs: [&Session; 2]) -> Vec<Difference> {
     if software[0] != software[1] {
         let names = if zones[0] == zones[1] { software.map(Software::title) } else { names };
         let names = [0, 1].map(|side| with_own_settings(&names[side], runs[side], software[side]));
-        return vec![Difference { subject: "protocol".to_owned(), names }];
+        return vec![Difference::between("protocol", names)];
     }
     let mut all = Vec::new();
     if names[0] != names[1] {
-        all.push(Difference { subject: "servers".to_owned(), names });
+        all.push(Difference::between("servers", names));
     }
     let [of_a, of_b] = runs.map(settings);
-    let copies = copies(runs);
+    let running: Vec<Difference> = copies(runs).into_iter().chain(services(runs)).collect();
     for a in of_a.iter().filter(|setting| setting.key != rows::ZONES) {
         let Some(b) = of_b.iter().find(|b| b.key == a.key && b.label == a.label && b.now != a.now) else { continue };
         let label = labels::entry_setting_name(runs[0].scenario(), &a.key)
-            .map_or_else(|| a.label.clone(), |name| labels::sentence(&name).trim_end_matches('.').to_owned());
+            .map_or_else(|| a.label.clone(), |name| labels::capitalised(&name));
         let difference = Difference::new(&label, [a.shown(), b.shown()]);
-        if copies.iter().all(|known| known.subject != difference.subject) {
+        if running.iter().all(|known| known.subject != difference.subject) {
             all.push(difference);
         }
     }
-    all.extend(copies);
+    all.extend(running);
     all
 }
 
@@ -93,10 +101,32 @@ fn copies([a, b]: [&Session; 2]) -> Vec<Difference> {
         let name = a.file_name(file);
         let in_b = b.world().files().find(|other| b.file_name(*other) == name)?;
         let wanted = [a.describe(file)?.wanted?, b.describe(in_b)?.wanted?];
-        let names = wanted.map(|copies| format!("{name}: {copies}"));
-        (wanted[0] != wanted[1]).then(|| Difference { subject: format!("copies of {name}"), names })
+        let difference = Difference::new(name, wanted.map(|copies| copies.to_string()));
+        (wanted[0] != wanted[1]).then(|| Difference { subject: format!("copies of {name}"), ..difference })
     };
     a.world().files().take(FILES_LIMIT).filter_map(differs).collect()
+}
+
+/// The services whose instances, mode or queue differ.
+fn services(runs: [&Session; 2]) -> Vec<Difference> {
+    let mut all = Vec::new();
+    for name in runs[0].world().service_names() {
+        let [Some(a), Some(b)] = runs.map(|run| run.world().describe_service(name)) else { continue };
+        let [of_a, of_b] = [a, b].map(|service| {
+            let instances = service.wanted.map_or(service.servers.len(), usize::from);
+            let mode = ProtocolKind::service_mode(service.shares_load).title();
+            [instances.to_string(), mode.to_owned(), service.queue.to_string()]
+        });
+        for ((label, a), b) in ["Instances", "Mode", "Queue"].into_iter().zip(of_a).zip(of_b) {
+            all.extend((a != b).then(|| Difference::new(&format!("{label} of {name}"), [a, b])));
+        }
+    }
+    all
+}
+
+/// Both designs in one title, if they have a single difference.
+pub(super) fn title(differences: &[Difference]) -> Option<String> {
+    if let [only] = differences { Some(only.title.clone()) } else { None }
 }
 
 /// A name for each run. None if the designs are the same.
@@ -114,7 +144,12 @@ pub(super) fn changes_cluster(command: &Command) -> bool {
 /// The requests and faults that a run has met so far.
 pub(super) fn actions(run: &Session) -> Vec<(Span, String)> {
     let history = run.command_history().into_iter();
-    let actions =
-        history.filter(|timed| !changes_cluster(&timed.command) && !matches!(timed.command, Command::SetCopies { .. }));
+    let actions = history.filter(|timed| {
+        !changes_cluster(&timed.command)
+            && !matches!(
+                timed.command,
+                Command::SetCopies { .. } | Command::SetInstances { .. } | Command::SetService { .. }
+            )
+    });
     actions.map(|timed| (timed.at.since(run.start()), command_label(&timed.command))).collect()
 }

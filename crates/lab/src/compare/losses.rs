@@ -48,9 +48,8 @@ fn amount(run: &Session) -> Option<String> {
 
 /// The summary of the outcomes. Both runs must be at their end.
 pub(super) fn summary(comparison: &Comparison, rows: &[OutcomeRow]) -> String {
-    let reported = comparison.summary();
     if rows.iter().all(|row| row.key != KEY) {
-        return reported;
+        return comparison.summary();
     }
     let losses = match Side::BOTH.map(|side| amount(comparison.world(side).session())) {
         [None, None] => "Neither run loses an acknowledged write.".to_owned(),
@@ -59,9 +58,5 @@ pub(super) fn summary(comparison: &Comparison, rows: &[OutcomeRow]) -> String {
         [Some(a), Some(b)] if a == b => format!("Both runs lose {a}."),
         [Some(a), Some(b)] => format!("A loses {a}, and B loses {b}."),
     };
-    // The report's first sentence is the one about losses.
-    match reported.split_once(". ") {
-        Some((_, rest)) => format!("{losses} {rest}"),
-        None => losses,
-    }
+    comparison.summary_with(Some(losses))
 }

@@ -31,6 +31,7 @@ pub(crate) struct OpenedRuns {
     pub(super) setup: Option<Summary>,
     /// The names of the designs, if they differ.
     names: Option<[String; 2]>,
+    title: Option<String>,
     pub(super) lanes: Shared<Lanes>,
     pub(super) rows_at_end: Shared<Vec<OutcomeRow>>,
     pub(super) rows_now: Shared<Vec<OutcomeRow>>,
@@ -278,6 +279,7 @@ impl ComparisonState {
                 let runs = Side::BOTH.map(|side| comparison.world(side).session());
                 let differences = designs::differences(runs);
                 arena.names = designs::names(&differences);
+                arena.title = designs::title(&differences);
                 arena.setup = Some(Summary::new(comparison, &differences));
                 for (opened, run) in self.opened.iter_mut().flatten().zip(runs) {
                     opened.session = run.clone();
@@ -323,6 +325,7 @@ impl ComparisonState {
             shown: Side::BOTH.map(|side| RunView::new(&comparison, side)),
             setup: None,
             names: None,
+            title: None,
             lanes: Shared::new(Lanes::from_comparison(&comparison)),
             rows_at_end: Shared::new(Vec::new()),
             rows_now: Shared::new(comparison.outcome_now()),
@@ -411,14 +414,7 @@ impl ComparisonState {
         if !self.is_ready() {
             return "Two runs side by side".to_owned();
         }
-        let [a, b] = self.labels();
-        // "Acks required: none vs. 1"
-        match (a.split_once(": "), b.split_once(": ")) {
-            (Some((subject, _)), Some((same, value))) if subject == same && !value.contains(": ") => {
-                format!("{a} vs. {value}")
-            }
-            _ => format!("{a} vs. {b}"),
-        }
+        self.arena.as_ref().and_then(|arena| arena.title.clone()).unwrap_or_else(|| self.labels().join(" vs. "))
     }
 
     /// The branches other than the current one.

@@ -116,11 +116,14 @@ pub(super) fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
             let given = opened.exercise.scenario.overrides.len();
             scenario.overrides.iter().skip(given).find_map(|one| opened.setting_lock(&one.key))
         }
-        Act::Restart(RestartAct::WithRemedy { settings, .. }) if settings.is_empty() => {
+        Act::Restart(RestartAct::WithRemedy(remedy)) if remedy.settings.is_empty() => {
             Some(opened.lock_message("A rerun with other commands"))
         }
-        Act::Restart(RestartAct::WithRemedy { settings, .. }) => {
-            settings.iter().find_map(|one| opened.setting_lock(&one.key))
+        Act::Restart(RestartAct::WithRemedy(remedy)) => {
+            remedy.settings.iter().find_map(|one| opened.setting_lock(&one.key))
+        }
+        Act::Restart(RestartAct::Redesigned(_)) | Act::Open(Dialog::Rename(_)) => {
+            Some(opened.lock_message("A rerun with another design"))
         }
         Act::Restart(RestartAct::WithCopies(..)) => Some(opened.lock_message("A rerun with other copies")),
         Act::Analysis(AnalysisAct::PlayFaults(..)) if opened.exercise.kind == Kind::Build => None,

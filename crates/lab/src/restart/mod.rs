@@ -45,7 +45,8 @@ pub(crate) fn update(act: RestartAct, session: &Session, original_seed: u64, loc
             Ok(scenario) => variation(scenario, original_seed, out),
             Err(error) => out.error(format!("This can't be tried here: {}.", error.message)),
         },
-        RestartAct::WithRemedy { settings, run } => rerun::with_remedy(&settings, run, session, out),
+        RestartAct::WithRemedy(remedy) => rerun::with_fix(&remedy.fix, session, out),
+        RestartAct::Redesigned(redesign) => rerun::redesigned(redesign, session, out),
         RestartAct::WithCopies(file, copies) => rerun::with_copies(&file, copies, session, out),
         RestartAct::WithPolicy { changes, then } => rerun::with_policy(&changes, then, session, locks, out),
     }

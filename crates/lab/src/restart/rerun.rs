@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use replicarium_engine::replication::counted;
+use replicarium_engine::text::listed;
 use replicarium_engine::world::CopyCount;
 use replicarium_scenario::{Override, Scenario};
-use replicarium_session::analysis::RemediedRun;
-use replicarium_session::{Opening, Session};
+use replicarium_session::analysis::Fix;
+use replicarium_session::{Opened, Opening, Session};
+use replicarium_table::redesign::{Redesign, resume};
 
-use crate::act::{Act, RestartAct};
+use crate::act::{Act, BranchAct, RestartAct};
 use crate::course::locks::Locks;
 use crate::effect::{Effect, Effects};
 use crate::policy::fit::{Fitted, fit};
@@ -41,17 +43,38 @@ pub(super) fn with_policy(
     let description = description.join(" and ");
     out.open(&format!("the scenario with {description}"), opening, move |opened, out| {
         out.push(Effect::HidePolicyEditor);
-        let yours = match (opened.given, opened.refused) {
-            (0, 0) => String::new(),
-            (1, 0) => " Your action will be replayed at the same time.".to_owned(),
-            (given, 0) => format!(" Your {given} actions will be replayed at the same times."),
-            (given, refused) => format!(" {refused} of your {} actions can't be replayed.", given + refused),
-        };
+        let yours = replayed_actions(&opened);
         let message = format!("Restarted the run with {description} and the same seed.{yours}");
-        out.push(Effect::StartRerun { session: Box::new(opened.session), message });
+        out.push(Effect::StartRerun { session: Box::new(resume(opened.session)), message });
         if let Some(then) = then {
             out.send(*then);
         }
+    });
+}
+
+/// What has become of the user's actions, as sentences that follow another.
+fn replayed_actions(opened: &Opened) -> String {
+    let has_fault = opened.session.commands().iter().any(|timed| timed.command.is_fault());
+    let last = if has_fault { "fault" } else { "action" };
+    let place = if opened.given > 0 { format!(" It resumes just before your last {last}.") } else { String::new() };
+    match opened.refused {
+        0 => place,
+        refused => format!("{place} {refused} of your {} actions can't be replayed.", opened.given + refused),
+    }
+}
+
+pub(super) fn redesigned(redesign: Redesign, session: &Session, out: &mut Effects) {
+    let opening = match redesign.opening(session) {
+        Ok(opening) => opening,
+        Err(sentence) => return out.error(sentence),
+    };
+    let clock = session.now().since(session.start());
+    out.open("the new design", opening, move |opened, out| match redesign.resumed(opened, clock) {
+        Ok(session) => {
+            out.push(Effect::HideDialog);
+            out.start(session);
+        }
+        Err(sentence) => out.error(sentence),
     });
 }
 
@@ -64,11 +87,12 @@ fn in_words(changed: &Scenario, key: &str, value: &str) -> String {
     }
 }
 
-pub(super) fn with_remedy(settings: &[Override], run: RemediedRun, session: &Session, out: &mut Effects) {
-    let opening = Opening::like(&run.scenario, session.seed(), run.commands);
-    let lines: Vec<String> = settings.iter().map(|set| labels::setting(session.scenario(), set)).collect();
-    let lines = if lines.is_empty() { "the fix".to_owned() } else { lines.join(" and ") };
-    out.open(&format!("the scenario with {lines}"), opening, move |opened, out| {
+pub(super) fn with_fix(fix: &Fix, session: &Session, out: &mut Effects) {
+    let Some(scenario) = fix.applied_to(session.scenario()) else { return };
+    let opening = Opening::like(&scenario, session.seed(), fix.translate(&session.commands_since_entry()));
+    let title = fix.title();
+    let clauses = listed(&fix.clauses());
+    out.open("the scenario with the fix", opening, move |opened, out| {
         out.push(Effect::HideDialog);
         out.push(Effect::ForgetWhy);
         let missing = match opened.needless + opened.refused {
@@ -76,10 +100,10 @@ pub(super) fn with_remedy(settings: &[Override], run: RemediedRun, session: &Ses
             1 => " One of your actions no longer applies.".to_owned(),
             skipped => format!(" {skipped} of your actions no longer apply."),
         };
-        out.start(opened.session);
+        out.send(Act::Branch(BranchAct::StartNamed(Box::new(opened.session), title)));
         // The button that had the focus is about to disappear, because the file is no longer lost.
         out.focus("[data-testid=play]");
-        out.info(format!("Restarted the scenario with {lines}.{missing}"));
+        out.info(format!("Restarted the scenario with this fix: {clauses}.{missing}"));
     });
 }
 
@@ -87,12 +111,8 @@ pub(super) fn with_copies(file: &str, copies: CopyCount, session: &Session, out:
     let Some(opening) = copies::rerun::with_copies(session, file, copies) else { return };
     let change = format!("{copies} for {file}");
     out.open(&format!("the scenario with {change}"), opening, move |opened, out| {
-        let actions = match (opened.given, opened.refused) {
-            (0, 0) => String::new(),
-            (_, 0) => " Your actions will be replayed at the same times.".to_owned(),
-            (_, refused) => format!(" {refused} of your actions can't be replayed."),
-        };
-        out.start(opened.session);
+        let actions = replayed_actions(&opened);
+        out.start(resume(opened.session));
         out.info(format!("Restarted the run with {change}.{actions}"));
     });
 }

@@ -153,6 +153,9 @@ impl Runs {
             }
             BranchAct::Start(session) => {
                 let name = naming::branch_name(self.session(), &session);
+                self.update(BranchAct::StartNamed(session, name), timeline, out);
+            }
+            BranchAct::StartNamed(session, name) => {
                 let original = self.session().clone();
                 if self.begin(*session, &name, original, timeline, out) {
                     // The button that started it may be gone.
@@ -160,8 +163,7 @@ impl Runs {
                 }
             }
             BranchAct::StartFixed(searched, fixed) => {
-                let name = fixed.instruction.trim_end_matches('.');
-                if self.begin(fixed.session.clone(), name, searched.session().clone(), timeline, out) {
+                if self.begin(fixed.session.clone(), &fixed.title, searched.session().clone(), timeline, out) {
                     out.pause();
                 }
             }
@@ -334,7 +336,11 @@ impl Runs {
             (Turn::Redo, Some(label)) => Some(format!("Redone: {label}.")),
             (Turn::Undo | Turn::Redo, None) => return,
         };
-        out.pause();
+        if message.is_some() && !self.is_attempt() {
+            out.push(Effect::PauseUntilCommand);
+        } else {
+            out.pause();
+        }
         out.push(Effect::RunReplaced);
         if let Some(message) = message {
             out.info(message);

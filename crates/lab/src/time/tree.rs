@@ -193,7 +193,7 @@ impl Tree {
             }
         });
         html! {
-            <input key="rename" type="text" class="branch-rename" aria-label="Branch name" maxlength="60" dir="auto"
+            <input key="rename" type="text" class="branch-rename" aria-label="Branch name" maxlength="200" dir="auto"
                 value={branch_row.name.clone()} ref={self.name.clone()} {onkeydown} data-testid="branch-rename" />
         }
     }

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use replicarium_engine::check::Scope;
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::text::listed;
@@ -13,11 +14,11 @@ use replicarium_session::analysis::{
     Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult, SearchSettings,
 };
 use replicarium_stage::words::short_name;
+use replicarium_table::claim::{AllClear, AttackFact};
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::service::{noun, title};
 use replicarium_table::origin::ADDED_SERVERS_LIMIT;
 use replicarium_table::trial::{AttackStep, Fix, Loss, Stoppage};
-use replicarium_table::website::WEBSITE;
 
 use super::replay::{Replay, commands_of};
 use super::report::Report;
@@ -27,10 +28,6 @@ use crate::story::in_plain_words;
 const SCHEDULES: u64 = 1_000;
 /// A fix is confirmed with this share of the schedules.
 const CONFIRMING_DIVISOR: u64 = 10;
-
-/// What the claim that no kill stops a service rests on.
-const NOT_TRIED: &str =
-    "The visitors' router and the coordinator, which notices failures, are not drawn, and were not tried.";
 
 /// What an attack should try.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,8 +62,7 @@ pub(crate) enum Finding {
     /// The fix with how it was tested, if there is one.
     Fix(Option<(Fix, String)>),
     Nothing {
-        /// The outcome, a line break, and its limits.
-        sentence: String,
+        fact: AttackFact,
         can_kill_more: bool,
         report: Option<Report>,
     },
@@ -171,7 +167,7 @@ impl Attacker for Work {
                     self.phase = Phase::Fixing { fixes, service };
                     waiting
                 }
-                None => Finding::Fix(fixes.remedy().map(|remedy| self.tested_fix(remedy, service.as_deref()))),
+                None => Finding::Fix(fixes.remedy().and_then(|remedy| self.tested_fix(remedy, service.as_deref()))),
             },
             Phase::Ended => return None,
         })
@@ -185,42 +181,31 @@ fn cannot_search(error: &dyn std::fmt::Display) -> String {
 }
 
 fn refusal(sentence: String) -> Finding {
-    Finding::Nothing { sentence, can_kill_more: false, report: None }
+    Finding::Nothing { fact: AttackFact::NothingFound(sentence), can_kill_more: false, report: None }
 }
 
 impl Work {
     /// The fix, and how it was tested.
-    fn tested_fix(&self, remedy: &SearchRemedy, service: Option<&str>) -> (Fix, String) {
+    fn tested_fix(&self, remedy: &SearchRemedy, service: Option<&str>) -> Option<(Fix, String)> {
+        let commands = remedy.fix.commands(&self.session)?;
         let fix = Fix {
-            description: remedy.instruction().to_owned(),
-            commands: remedy.commands().to_vec(),
-            cost: cost::cost_sentence(&self.session, remedy.commands()),
+            description: listed(&remedy.fix.clauses()),
+            cost: cost::cost_sentence(&self.session, &commands),
+            commands,
         };
         let result = if let Some(service) = service {
-            format!(
-                "every visitor of {} gets a page again once the same attack, or any one kill, has been noticed. {NOT_TRIED}",
+            Scope::server_kills().all_clear(&format!(
+                "With it, every visitor of {} gets a page again once the same attack, or any one kill, has been noticed",
                 noun(service)
-            )
+            ))
         } else {
             let runs = counted(remedy.coverage.schedules, "other run");
             let file = listed(&remedy.coverage.files.iter().map(|file| short_name(file)).collect::<Vec<_>>());
-            format!("the same attack loses nothing, and {file} lost no write in {runs}.")
+            let finding = format!("With it, the same attack loses nothing, and {file} lost no write in {runs}");
+            remedy.coverage.scope.all_clear(&finding)
         };
-        let tested = format!("The fix is to {}. With it, {result} {}", fix.description, fix.cost).trim().to_owned();
-        (fix, tested)
-    }
-
-    /// The limits of a search in which no kill has stopped or overloaded a service.
-    fn limits(&self) -> String {
-        match self.session.world().service_names().collect::<Vec<_>>()[..] {
-            [] => "Other failures could still lose data.".to_owned(),
-            ref names => {
-                let subject = if names == [WEBSITE] { title(WEBSITE) } else { "Every service".to_owned() };
-                format!(
-                    "{subject} survives those kills. The router, the coordinator and other failures were not tried."
-                )
-            }
-        }
+        let tested = format!("The fix is to {}. {result} {}", fix.description, fix.cost).trim().to_owned();
+        Some((fix, tested))
     }
 
     /// A service that is already in trouble comes before any attack.
@@ -272,22 +257,28 @@ impl Work {
             let grid = Grid::now(&self.session);
             let blocked =
                 grid.files().find(|row| row.exists() && refuses_writes(&world, &world.ledger_row(row.file), 0));
-            let limits = match blocked {
-                Some(row) => format!("But {} takes no writes now, so that says little.", short_name(&row.name)),
-                None => self.limits(),
-            };
             let coverage = &result.coverage;
-            let runs = counted(coverage.schedules, "run");
-            let sentence = if coverage.fatal_disks().is_some_and(|fatal| fatal <= coverage.lost_disks) {
+            let fact = if coverage.fatal_disks().is_some_and(|fatal| fatal <= coverage.lost_disks) {
                 report.summary = Some(verdict::sentence(result));
-                format!("This design can lose a write.\n{runs} didn't show it. Details explains why.")
-            } else if coverage.lost_disks == 1 {
-                format!("No write was lost to any one kill, or in {runs}.\n{limits}")
+                let runs = counted(coverage.schedules, "run");
+                AttackFact::NothingFound(format!(
+                    "This design can lose a write.\n{runs} didn't show it. Details explains why."
+                ))
+            } else if let Some(row) = blocked {
+                let name = short_name(&row.name);
+                AttackFact::NothingFound(format!(
+                    "{name} takes no writes now.\nThe search lost none, but that says little."
+                ))
             } else {
-                format!("No write was lost to any {} kills, or in {runs}.\n{limits}", coverage.lost_disks)
+                AttackFact::AllClear(AllClear {
+                    kills: coverage.lost_disks,
+                    runs: coverage.schedules,
+                    services: world.service_names().map(str::to_owned).collect(),
+                    scope: coverage.scope.clone(),
+                })
             };
             let can_kill_more = blocked.is_none() && verdict::next_level(result).is_some();
-            return Finding::Nothing { sentence, can_kill_more, report: Some(report) };
+            return Finding::Nothing { fact, can_kill_more, report: Some(report) };
         };
         // The caption says what the backup has.
         let report = Some(Report { summary: Some(in_plain_words(&found.cause, &view)), ..report });
@@ -297,7 +288,11 @@ impl Work {
             // A loss that the table can't play must still be reported.
             let sentence =
                 "An acknowledged write would be lost.\nThe table can't play that attack. Details has its steps.";
-            return Finding::Nothing { sentence: sentence.to_owned(), can_kill_more: false, report };
+            return Finding::Nothing {
+                fact: AttackFact::NothingFound(sentence.to_owned()),
+                can_kill_more: false,
+                report,
+            };
         }
         self.found(commands, replay, report)
     }

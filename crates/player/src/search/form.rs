@@ -4,14 +4,22 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Search, SearchError, SearchFault, SearchGoal, SearchSettings};
+use replicarium_table::is_free_play;
 
+/// A change of a search's settings.
 #[derive(Clone, Copy)]
-pub(crate) enum Change {
+pub enum Change {
+    /// Toggles a goal.
     Goal(SearchGoal),
+    /// Toggles a kind of fault.
     Kind(SearchFault),
+    /// The most faults in one run.
     Faults(usize),
+    /// The most destroyed disks in one run.
     LostDisks(usize),
+    /// The number of runs.
     Schedules(usize),
+    /// Toggles whether the search starts from the present state.
     FromNow,
 }
 
@@ -39,12 +47,14 @@ pub(crate) struct Form {
 
 impl Form {
     /// A run that the user has changed is searched from now, since the changes may be part of its design. So is one
-    /// whose script has changed a setting. Linearizability is left out unless the user asks for it, because few
+    /// whose script has changed a setting, or has only written free play's files.
+    /// Linearizability is left out unless the user asks for it, because few
     /// designs promise it. A story is only about lost writes and stopped service.
     pub(crate) fn new(session: &Session, is_story: bool) -> Self {
         let has_new_settings =
             session.command_history().iter().any(|timed| matches!(timed.command, Command::SetPolicy { .. }));
-        let is_from_now = session.given() > 0 || has_new_settings;
+        let has_opening_writes = is_free_play(session.scenario()) && !session.command_history().is_empty();
+        let is_from_now = session.given() > 0 || has_new_settings || (has_opening_writes && !is_story);
         let mut settings = SearchSettings::default();
         settings.goals = if is_story { vec![SearchGoal::LostWrite, SearchGoal::Outage] } else { goals(session) };
         settings.goals.retain(|goal| *goal != SearchGoal::Linearizability);

@@ -9,11 +9,10 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{BackupAction, Command};
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::analysis::{
-    Audit, Counterexample, Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult,
+    Audit, Counterexample, Fix, Progress, RemedySearch, Search, SearchGoal, SearchRemedy, SearchResult,
 };
 use replicarium_session::{Opening, Session};
 use replicarium_table::is_free_play;
-use replicarium_table::opening::with_settings;
 
 use super::cost::Cost;
 use super::form::{Change, Form};
@@ -90,7 +89,7 @@ pub(crate) struct RemedyResult {
 
 /// The last fix that was applied.
 pub(crate) struct AppliedFix {
-    remedy: SearchRemedy,
+    fix: Fix,
     /// The failure that it was for.
     failure: Counterexample,
     /// That failure without the fix and with it, once the fixed run is open.
@@ -99,7 +98,8 @@ pub(crate) struct AppliedFix {
     pub(crate) sentences: String,
 }
 
-pub(crate) struct Game {
+/// *Try to break it* in a story or in the lab.
+pub struct Game {
     /// The run with the fixes so far.
     pub(crate) session: Session,
     pub(crate) place: Place,
@@ -107,7 +107,7 @@ pub(crate) struct Game {
     commands: Vec<TimedCommand>,
     pub(crate) applied: Option<AppliedFix>,
     /// The fixed run, until the host has taken it.
-    pub(crate) to_adopt: Option<FixedRun>,
+    to_adopt: Option<FixedRun>,
     /// The scenario with the present remedy, if that can be applied.
     next_scenario: Option<Arc<Scenario>>,
     pub(crate) form: Form,
@@ -128,7 +128,8 @@ pub(crate) struct Game {
 
 impl Game {
     /// Creates the game and starts its first round.
-    pub(crate) fn new(original: &Session, place: Place) -> Self {
+    #[must_use]
+    pub fn new(original: &Session, place: Place) -> Self {
         let session = if place == Place::Story { healthy(original) } else { original.clone() };
         let mut game = Self {
             form: Form::new(&session, place == Place::Story),
@@ -238,28 +239,46 @@ impl Game {
         })
     }
 
-    /// The remedy, if it can be applied.
-    pub(crate) fn fix(&self) -> Option<&SearchRemedy> {
+    /// The fix, if it can be applied.
+    #[must_use]
+    pub fn fix(&self) -> Option<&Fix> {
         self.next_scenario.as_ref()?;
-        self.remedy.as_ref()?.remedy.as_ref()
+        Some(&self.remedy.as_ref()?.remedy.as_ref()?.fix)
+    }
+
+    /// Changes a setting of the next search.
+    pub fn change(&mut self, change: Change) {
+        self.form.apply(change);
+    }
+
+    /// Whether [`Self::step`] has anything to do.
+    #[must_use]
+    pub const fn is_working(&self) -> bool {
+        self.work.is_some()
+    }
+
+    /// The run with the last fix, once.
+    pub const fn take_fixed_run(&mut self) -> Option<FixedRun> {
+        self.to_adopt.take()
     }
 
     /// The last fixed failure, without its fix and with it.
-    pub(crate) fn before_and_after(&self) -> Option<&BeforeAndAfter> {
+    #[must_use]
+    pub fn before_and_after(&self) -> Option<&BeforeAndAfter> {
         self.applied.as_ref()?.runs.as_ref()
     }
 
     /// Begins the next round, or does so once the remedy is known.
-    pub(crate) fn apply_fix(&mut self) {
+    pub fn apply_fix(&mut self) {
         self.wants_fix = self.remedy.is_none();
-        let Some((remedy, failure)) = self.fix().cloned().zip(self.found().cloned()) else { return };
+        let Some((fix, failure)) = self.fix().cloned().zip(self.found().cloned()) else { return };
         let Some(scenario) = self.next_scenario.take() else { return };
         let old = &self.session;
-        let commands = remedy.translate(&given(old).collect::<Vec<_>>());
+        let commands = fix.translate(&given(old).collect::<Vec<_>>());
         let opening = Opening::like_until(&scenario, old.seed(), commands, old.now().since(old.start()));
-        self.commands = remedy.translate(&self.commands);
-        self.change = Some(remedy.instruction().to_owned());
-        self.applied = Some(AppliedFix { remedy, failure, runs: None, sentences: String::new() });
+        self.commands = fix.translate(&self.commands);
+        self.change = Some(format!("{}.", fix.title()));
+        self.applied = Some(AppliedFix { fix, failure, runs: None, sentences: String::new() });
         self.work = Some(Work::Opening(Box::new(opening)));
         self.audited = None;
         self.result = None;
@@ -272,18 +291,19 @@ impl Game {
         let left_out = if has_later_actions { "The fixed run leaves out your later actions." } else { "" };
         self.session = session;
         self.start();
-        let Some(fix) = &mut self.applied else { return };
-        fix.runs = rerun::before_and_after(&fix.failure, &fix.remedy);
-        let instruction = fix.remedy.instruction().to_owned();
-        let is_loss_gone = fix.runs.as_ref().is_some_and(|runs| runs.is_loss_gone);
+        let Some(applied) = &mut self.applied else { return };
+        applied.runs = rerun::before_and_after(&applied.failure, &applied.fix);
+        let title = applied.fix.title();
+        let instruction = format!("{title}.");
+        let is_loss_gone = applied.runs.as_ref().is_some_and(|runs| runs.is_loss_gone);
         let outcome = if is_loss_gone { "The same faults now lose no acknowledged write." } else { "" };
         let cost = match &self.rounds[..] {
             [.., before, after] => after.cost.since(&before.cost),
             _ => String::new(),
         };
         let sentences = [instruction.as_str(), outcome, cost.as_str(), left_out];
-        fix.sentences = sentences.into_iter().filter(|one| !one.is_empty()).collect::<Vec<_>>().join(" ");
-        self.to_adopt = Some(FixedRun { session: self.session.clone(), instruction, commands: self.commands.clone() });
+        applied.sentences = sentences.into_iter().filter(|one| !one.is_empty()).collect::<Vec<_>>().join(" ");
+        self.to_adopt = Some(FixedRun { session: self.session.clone(), title, commands: self.commands.clone() });
     }
 
     fn conclude(&mut self, remedies: &RemedySearch, is_complete: bool) {
@@ -292,26 +312,10 @@ impl Game {
             _ => remedies.sentence(),
         };
         self.remedy = Some(RemedyResult { sentence, remedy: remedies.remedy().cloned() });
-        self.next_scenario = remedies.remedy().and_then(|remedy| self.scenario_with(remedy)).map(Arc::new);
+        self.next_scenario = remedies.remedy().and_then(|remedy| remedy.fix.applied_to(self.session.scenario()));
         if self.wants_fix {
             self.apply_fix();
         }
-    }
-
-    /// The weak setting may come from the scenario, from its script, or from a command of the user's.
-    fn scenario_with(&self, remedy: &SearchRemedy) -> Option<Scenario> {
-        let scenario = self.session.scenario();
-        if remedy.translate(&scenario.plan) != scenario.plan
-            && let Some(fixed) = remedy.applied_to(scenario)
-        {
-            return Some(fixed);
-        }
-        let commands: Vec<TimedCommand> = given(&self.session).collect();
-        let changes_commands = self.form.is_from_now && remedy.translate(&commands) != commands;
-        if remedy.settings.is_empty() && !changes_commands {
-            return None;
-        }
-        with_settings(scenario, &rerun::overrides(remedy)?).ok()
     }
 
     fn fail(&mut self, error: &dyn std::fmt::Display) {
@@ -319,7 +323,7 @@ impl Game {
     }
 
     /// Works while `has_time` returns true.
-    pub(crate) fn step(&mut self, has_time: impl FnMut() -> bool) {
+    pub fn step(&mut self, has_time: impl FnMut() -> bool) {
         let Some(mut work) = self.work.take() else { return };
         let progress = match &mut work {
             Work::Opening(opening) => match opening.go_on(has_time) {

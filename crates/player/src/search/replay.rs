@@ -14,7 +14,7 @@ use replicarium_stage::words::short_name;
 use replicarium_stage::words::shortened;
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::row::{CellState, FileRow};
-use replicarium_table::trial::{AttackStep, Loss, Stoppage, Trial};
+use replicarium_table::trial::{AttackStep, Loss, StepLabel, Stoppage, Trial};
 
 /// The time after the last command in which a loss would have shown.
 const SETTLING: Span = Span::from_millis(3_000);
@@ -98,7 +98,7 @@ impl Replay {
         for (step, write) in replay.steps.iter_mut().zip(writes) {
             let write = operations.iter().find(|operation| Some(operation.id) == write);
             if let Some(write) = write.filter(|write| !matches!(write.outcome, OutcomeView::Ok { .. })) {
-                step.label.push_str(", which gets no ack");
+                step.label.effect = Some("gets no ack");
                 let content = session.written_by(write.id);
                 let has_it = |server: &ServerId| {
                     let copy = session.durable_copy(*server, write.file);
@@ -215,12 +215,15 @@ const CRASHED: &str = "if stopped";
 const CUT_OFF: &str = "if cut off";
 
 /// It uses only words that the guides have taught.
-fn label(command: &Command, grid: &Grid) -> String {
-    match &*command.plain() {
+fn label(command: &Command, grid: &Grid) -> StepLabel {
+    let with_effect = |action, effect| StepLabel { action, effect: Some(effect) };
+    let action = match &*command.plain() {
         Command::Write { file, .. } if grid.row(file).is_some_and(|row| !is_text(row)) => {
             format!("write a new version of {}", short_name(file))
         }
-        Command::Crash { server } | Command::CrashProcess { server } => format!("stop {server}, which keeps its disk"),
+        Command::Crash { server } | Command::CrashProcess { server } => {
+            return with_effect(format!("stop {server}"), "keeps its disk");
+        }
         Command::Pause { server } => format!("freeze {server}"),
         Command::Resume { server } => format!("resume {server}"),
         Command::HealAll => "restore every link".to_owned(),
@@ -229,12 +232,13 @@ fn label(command: &Command, grid: &Grid) -> String {
             format!("make {server} seem dead, although it runs")
         }
         Command::Partition { side, .. } if matches!(side[..], [NodeId::Coordinator(_)]) => {
-            "cut off the coordinator, which notices failures".to_owned()
+            return with_effect("cut off the coordinator".to_owned(), "notices failures");
         }
         Command::Write { file, content, .. } if short_text(content).is_some() => {
             format!("write “{}” to {}", short_text(content).unwrap_or_default(), short_name(file))
         }
         Command::Partition { side, direction: Direction::Both } if side.len() == 1 => format!("cut off {}", side[0]),
         plain => command_label(plain),
-    }
+    };
+    StepLabel { action, effect: None }
 }

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_scenario::{Override, STEPS_LIMIT, Scenario, TimedCommand, exact_span, toml_string};
+use replicarium_scenario::{STEPS_LIMIT, Scenario, TimedCommand, exact_span, toml_string};
 use replicarium_session::Session;
-use replicarium_session::analysis::{Counterexample, SearchGoal, SearchRemedy};
-use replicarium_table::opening::with_settings;
+use replicarium_session::analysis::{Counterexample, Fix, SearchGoal};
 
 use crate::moments::moments;
 use crate::run::Run;
@@ -27,14 +26,12 @@ pub struct BeforeAndAfter {
     /// The same requests and faults with the fix.
     pub after: Arc<Scenario>,
     /// Whether the first run loses a write, and the second loses none. Only then is the second one a story.
-    pub(crate) is_loss_gone: bool,
+    pub is_loss_gone: bool,
 }
 
 /// None if the fixed run can't be written as a scenario.
-pub(super) fn before_and_after(found: &Counterexample, remedy: &SearchRemedy) -> Option<BeforeAndAfter> {
-    let mut fixed = with_settings(&found.scenario, &overrides(remedy)?).ok()?;
-    fixed.plan = remedy.translate(&fixed.plan);
-    let fixed = Arc::new(fixed);
+pub(super) fn before_and_after(found: &Counterexample, fix: &Fix) -> Option<BeforeAndAfter> {
+    let fixed = fix.applied_to(&found.scenario)?;
     let until = fixed.until + SETTLING;
     let mut run = Run::new(Session::new(&fixed, fixed.seed));
     let start = run.session().start();
@@ -59,25 +56,9 @@ pub(super) fn before_and_after(found: &Counterexample, remedy: &SearchRemedy) ->
     step(until, &format!("**No acknowledged write is lost this time.** {}", run.caption().text()));
     // A fault that was refused, as one of a server that is down already, would make the comparison unfair.
     let is_loss_gone = found.goal == SearchGoal::LostWrite
-        && run.session().refused() == refused_before_faults(&fixed)
+        && run.session().refused() == 0
         && run.view().ledger.rows.iter().all(|row| row.verdict != Verdict::LostAcknowledged);
     let name = format!("{}{RERUN}.toml", fixed.slug);
     let after = Scenario::parse(&name, if is_loss_gone { &text } else { &plain }).ok()?;
     Some(BeforeAndAfter { before: Arc::clone(&found.scenario), after: Arc::new(after), is_loss_gone })
-}
-
-/// The overrides that make a remedy's changes, once the run's commands are translated too.
-pub(super) fn overrides(remedy: &SearchRemedy) -> Option<Vec<Override>> {
-    if remedy.settings.is_empty() { remedy.settings_with_translation() } else { Some(remedy.settings.clone()) }
-}
-
-/// A fix may make the cluster refuse a command of the visitor's that left another file with too few copies.
-fn refused_before_faults(fixed: &Arc<Scenario>) -> usize {
-    let first_fault = fixed.plan.iter().find(|timed| timed.command.is_fault()).map_or(Time::ZERO, |timed| timed.at);
-    if first_fault == Time::ZERO {
-        return 0;
-    }
-    let mut session = Session::new(fixed, fixed.seed);
-    session.advance(session.start() + first_fault.since(Time::ZERO) - Span::from_micros(1));
-    session.refused()
 }

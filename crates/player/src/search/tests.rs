@@ -76,7 +76,8 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
     finish(&mut game);
     assert_eq!(
         headline(&game),
-        "In 300 runs, the service always came back, and no acknowledged write was lost with at most one disk destroyed. \
+        "In 300 runs, the service always came back, and no acknowledged write was lost with at most one disk destroyed, \
+         but membership changes, wrong clocks and corrupt copies were not tested. \
          An acknowledged write to notes.txt may be on just 2 disks, and destroying those loses it."
     );
     let steps = captions(&survived(&game));
@@ -152,7 +153,7 @@ fn the_game_keeps_the_visitors_copies_and_deletions_and_a_fix_changes_them() {
         assert!(headline(&game).contains("no acknowledged write was lost"), "{}", headline(&game));
         assert_eq!(game.rounds.last().unwrap().cost.copies, "3");
         survived(&game);
-        assert_ne!(game.to_adopt.unwrap().commands[1].command, command);
+        assert_ne!(game.take_fixed_run().unwrap().commands[1].command, command);
     }
 }
 
@@ -225,7 +226,7 @@ fn one_press_applies_the_fix_wherever_the_weak_setting_comes_from() {
 
         game.apply_fix();
         finish(&mut game);
-        let fixed = game.to_adopt.take().unwrap().session;
+        let fixed = game.take_fixed_run().unwrap().session;
         assert_eq!(fixed.settings().policy.value("acks").unwrap().to_string(), "1");
         assert_eq!(fixed.now().since(fixed.start()), session.now().since(session.start()));
         let sentences = &game.applied.as_ref().unwrap().sentences;

@@ -40,7 +40,7 @@ pub(crate) fn sentence(result: &SearchResult) -> String {
         ),
     };
     let service = if coverage.goals.contains(&SearchGoal::Outage) { "the service always came back, and " } else { "" };
-    format!("In {runs}, {service}no acknowledged write was lost {limit}.{bound}")
+    coverage.scope.all_clear(&format!("In {runs}, {service}no acknowledged write was lost {limit}")) + &bound
 }
 
 /// The number of disks to destroy next, and its word, after a whole search has found nothing.

@@ -24,7 +24,7 @@ pub use compare::{
     OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
 };
 pub use experiment::settling::time_to_settle;
-pub use remedy::{RemedyChange, SettingValue};
+pub use remedy::{BackupChange, Fix, RemedyChange, ServiceChange, SettingValue};
 pub use search::{
     Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure,
     DatabaseRemedy, DatabaseRow, DatabaseSearch, Doubt, RemedySearch, Search, SearchError, SearchFault, SearchGoal,
@@ -32,6 +32,6 @@ pub use search::{
 };
 pub use trouble::Trouble;
 pub use why::{
-    CauseSearch, Causes, Evidence, Explanation, Loss, RemediedRun, Remedies, RemediesFound, Remedy, Step, Told,
-    WhyError,
+    Cause, CauseSearch, Causes, Evidence, Explanation, Loss, OutcomeSearch, Remedies, RemediesFound, Remedy, Step,
+    Told, WhyError,
 };

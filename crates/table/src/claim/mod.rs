@@ -3,6 +3,7 @@
 //!
 //! The [`writer`] lists the claims of a moment, and [`crate::lines::fit`] chooses those that its two lines have room for.
 
+mod attack;
 pub mod guide;
 mod rank;
 pub mod service;
@@ -10,17 +11,19 @@ pub mod writer;
 
 use replicarium_engine::check::SiteDifference;
 use replicarium_engine::client::Refusal;
-use replicarium_engine::sim::{Content, ServerId, Span};
+use replicarium_engine::replication::Roles;
+use replicarium_engine::sim::{Content, ServerId, Span, ZoneId};
 use replicarium_engine::text::{counted, listed};
 use replicarium_engine::world::OperationKind;
 use replicarium_stage::scene::short_text;
 use replicarium_stage::words::{list, short_name};
 
+pub use self::attack::{AllClear, AttackFact};
 use self::service::ServiceFact;
 use crate::caption::{Caption, HEADLINE_LIMIT, Tone, Topic};
 use crate::grid::column::ServerState;
-use crate::grid::service::{noun, title};
-use crate::trial::{Loss, Stoppage, Trial};
+use crate::grid::service::title;
+use crate::trial::Trial;
 
 /// Files whose names take more characters together are counted.
 const NAMES_LIMIT: usize = 23;
@@ -41,32 +44,6 @@ pub enum TableClaim {
     OfService(String, ServiceFact),
 }
 
-/// About *Try to break it*, which changes only a copy of the cluster.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum AttackFact {
-    Searching,
-    Step {
-        label: String,
-        is_first: bool,
-    },
-    /// There is at least one loss.
-    WouldLose(Vec<Loss>),
-    /// It loses no write.
-    WouldStop(Stoppage),
-    /// The attack was repeated after its fix, and this service stays up. Some calls may fail until the faults are noticed.
-    StaysUp {
-        service: String,
-        failed_calls: u64,
-    },
-    /// The attack was repeated after its fix.
-    Survived {
-        /// If a write of the attack got no ack, the servers that have it.
-        unacknowledged_on: Option<Vec<ServerId>>,
-    },
-    /// The search's own outcome, a line break, and its limits.
-    NothingFound(String),
-}
-
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ServerFact {
     /// It had this role, and has no successor yet.
@@ -77,6 +54,12 @@ pub enum ServerFact {
     Restarted {
         is_empty: bool,
     },
+    /// It has restarted with its old disk, and follows another server. Without `files`, it does so for all of its files.
+    Rejoined {
+        roles: Roles,
+        primary: ServerId,
+        files: Option<Vec<String>>,
+    },
     AskedToLead,
     /// It has this role for these files.
     Leads(&'static str, Vec<String>),
@@ -86,6 +69,8 @@ pub enum ServerFact {
 pub enum FileFact {
     /// Exactly these running servers have its latest version. There may be none.
     StoredOn(Vec<ServerId>),
+    /// Only these servers have its latest version, and each is stopped or cut off from the others.
+    OfflineOn(Vec<ServerId>),
     /// Exactly these running servers have a shard of its latest version.
     ShardsOn(Vec<ServerId>),
     OnlyOn(ServerId),
@@ -158,6 +143,8 @@ pub enum ClusterFact {
         files: usize,
     },
     LinksCut(usize),
+    ZoneWithoutPower(ZoneId),
+    ZoneCutOff(ZoneId),
     Healed,
     /// Some file awaits a server with this role.
     Electing(&'static str),
@@ -186,6 +173,11 @@ pub enum ClusterFact {
     Restored(Option<String>),
     RestoreFailed,
     WaitsForAcks(bool),
+    /// How long the same write took in two copies of the cluster.
+    WriteWaits {
+        with_acks: Span,
+        without_acks: Span,
+    },
 }
 
 fn file_names(files: &[String]) -> String {
@@ -241,6 +233,7 @@ impl TableClaim {
             }
             Self::OfService(name, ServiceFact::Overloaded { .. }) => format!("{} is overloaded.", title(name)),
             Self::OfService(name, fact) if fact.is_outage() => ServiceFact::Down.words(name),
+            Self::Attack(AttackFact::Survived { .. }) => "No write is lost now.".to_owned(),
             _ => self.sentence(),
         }
     }
@@ -276,65 +269,6 @@ impl TableClaim {
     }
 }
 
-impl AttackFact {
-    fn words(&self) -> String {
-        match self {
-            Self::Searching => "Searching for a way to lose a write…".to_owned(),
-            Self::Step { label, is_first } => {
-                let (order, scope) =
-                    if *is_first { ("First", "The attack runs on a copy of your cluster.") } else { ("Then", "") };
-                let (action, effect) = match label.rsplit_once(", which ") {
-                    Some((action, effect)) => (action, format!("It {effect}. ")),
-                    None => (label.as_str(), String::new()),
-                };
-                format!("{order}: {action}.\n{effect}{scope}").trim_end().to_owned()
-            }
-            Self::WouldLose(losses) => loss_words(losses),
-            Self::WouldStop(Stoppage { service, is_overload: true }) => {
-                format!("That would overload {}.", noun(service))
-            }
-            Self::WouldStop(Stoppage { service, .. }) => format!("{} would be down.", title(service)),
-            Self::StaysUp { service, failed_calls: 0 } => format!("{} now survives the same attack.", title(service)),
-            Self::StaysUp { service, failed_calls } => format!(
-                "{} now recovers from the same attack.\nUntil then, {} got no page.",
-                title(service),
-                counted(*failed_calls, "visitor")
-            ),
-            Self::Survived { unacknowledged_on } => {
-                let remark = match unacknowledged_on.as_deref() {
-                    None => String::new(),
-                    Some([]) => "\nIts write is never acknowledged.".to_owned(),
-                    Some([holder]) => format!("\nIts write gets no ack, but {holder} keeps it."),
-                    Some(holders) => format!("\nIts write gets no ack, but {} keep it.", server_names(holders)),
-                };
-                format!("The same attack now loses nothing.{remark}")
-            }
-            Self::NothingFound(words) => words.clone(),
-        }
-    }
-}
-
-fn loss_words(losses: &[Loss]) -> String {
-    let names = |losses: &[&Loss]| file_names(&losses.iter().map(|loss| loss.file.clone()).collect::<Vec<_>>());
-    let (restorable, for_good): (Vec<&Loss>, Vec<&Loss>) = losses.iter().partition(|loss| loss.is_in_backup);
-    let name = names(&for_good);
-    let short = match for_good[..] {
-        [] => return format!("{} would need a restore.", names(&restorable)),
-        _ if for_good.iter().all(|loss| loss.is_whole_file) => format!("You would lose {name}."),
-        [_] => format!("You would lose the latest write to {name}."),
-        _ => format!("You would lose writes to {name}."),
-    };
-    match for_good[..] {
-        [Loss { text: Some(text), is_whole_file: true, .. }] => {
-            full_or(format!("You would lose {name}, which says “{text}”."), short)
-        }
-        [Loss { text: Some(text), .. }] => {
-            full_or(format!("You would lose “{text}”, the latest write to {name}."), short)
-        }
-        _ => short,
-    }
-}
-
 fn state_words(servers: &[ServerId], state: ServerState) -> String {
     let [singular, plural] = match state {
         ServerState::Killed => ["is gone, and so is its disk", "are gone, and so are their disks"],
@@ -355,6 +289,16 @@ impl ServerFact {
             Self::Removed => format!("{server} has been removed."),
             Self::Restarted { is_empty: true } => format!("{server} restarted with an empty disk."),
             Self::Restarted { is_empty: false } => format!("{server} restarted with its old disk."),
+            Self::Rejoined { roles: Roles { leader, follower, .. }, primary, files: None } => {
+                format!("{server} is back as a {follower}.\n{primary} stays {leader}.")
+            }
+            Self::Rejoined { roles: Roles { leader, follower, .. }, primary, files: Some(files) } => {
+                let pronoun = if files.len() == 1 { "its" } else { "their" };
+                format!(
+                    "{server} is back as a {follower} of {}.\n{primary} stays {pronoun} {leader}.",
+                    file_names(files)
+                )
+            }
             Self::AskedToLead => format!("{server} was asked to take over."),
             Self::Leads(role, files) => format!("{server} is the {role} of {}.", file_names(files)),
         }
@@ -366,6 +310,7 @@ impl FileFact {
         match self {
             Self::StoredOn(servers) if servers.is_empty() => format!("No running server has the latest {name}."),
             Self::StoredOn(servers) => format!("{name} is on {}.", list(servers, 4, "servers")),
+            Self::OfflineOn(servers) => format!("The latest {name} is only on {}.", server_names(servers)),
             Self::ShardsOn(servers) => format!("{name} has shards on {}.", list(servers, 4, "servers")),
             Self::OnlyOn(server) => format!("{name} is only on {server}."),
             Self::Redundant => format!("{name} has a spare copy.\nThat is redundancy."),
@@ -454,6 +399,8 @@ impl ClusterFact {
             Self::Holds { servers, files } => format!("{servers} servers hold {files} files."),
             Self::LinksCut(1) => "One link is cut.".to_owned(),
             Self::LinksCut(count) => format!("{count} links are cut."),
+            Self::ZoneWithoutPower(zone) => format!("{zone} has no power."),
+            Self::ZoneCutOff(zone) => format!("{zone} is cut off from the network."),
             Self::Healed => "The network is restored.".to_owned(),
             Self::Electing(role) => format!("A new {role} is being chosen."),
             Self::TookOver { servers, .. } if servers.len() > 1 => {
@@ -488,6 +435,10 @@ impl ClusterFact {
             Self::Restored(Some(file)) => format!("{} is back from the backup.", short_name(file)),
             Self::Restored(None) => "Every file is back as it was in the backup.".to_owned(),
             Self::RestoreFailed => "The restore failed, because a file could not be written.".to_owned(),
+            Self::WriteWaits { with_acks, without_acks } => {
+                let [with, without] = [with_acks, without_acks].map(|span| span.as_micros() / 1_000);
+                format!("A write takes {with} ms with acks, and {without} ms without.")
+            }
             Self::WaitsForAcks(true) => "Writes wait for the replicas' acks again.".to_owned(),
             Self::WaitsForAcks(false) => {
                 "Writes no longer wait for acks.\nThey are quicker, but a kill can lose one.".to_owned()

@@ -1,7 +1,7 @@
 //! Which claims matter most when a caption has no room for all.
 
 use super::service::ServiceFact;
-use super::{ClusterFact, Fate, ServerFact, TableClaim};
+use super::{AttackFact, ClusterFact, Fate, ServerFact, TableClaim};
 use crate::caption::Tone;
 
 impl TableClaim {
@@ -24,6 +24,8 @@ impl TableClaim {
     /// A loss, an outage and an attack's verdict with its limits are never left out.
     pub(crate) fn is_essential(&self) -> bool {
         match self {
+            // The next fix needs the room.
+            Self::Attack(AttackFact::Survived { .. }) => false,
             Self::Attack(_) => true,
             Self::OfService(_, fact) if fact.is_outage() => true,
             _ => matches!(self.tone(), Tone::Bad | Tone::Strong),

@@ -6,8 +6,8 @@ use replicarium::ServiceVerdict;
 use replicarium_engine::sim::Span;
 use replicarium_scenario::Scenario;
 use replicarium_session::analysis::{
-    Audit, AuditFindings, AuditSettings, Harm, Remedies, Search, SearchError, SearchGoal, SearchRemedy, SearchResult,
-    SearchSettings, Trouble,
+    Audit, AuditFindings, AuditSettings, Harm, Remedies, Search, SearchError, SearchGoal, SearchResult, SearchSettings,
+    Trouble,
 };
 use replicarium_session::{Fulfilment, Session};
 
@@ -70,7 +70,7 @@ fn why_explains_each_trouble_and_its_remedy_works() {
             &[LONE_FILE, "services = [{ name = 'web', instances = 2, reads = 'a' }]", &kill("1 s", "S3")],
             Trouble::Unavailable,
             "its file a is lost",
-            "files[1].copies=2",
+            "files[1].copies=\"2 including S3\"",
         ),
         (
             &["services = [{ name = 'web', instances = 1, traffic = 10 }]", &kill("0 s", "S1")],
@@ -193,7 +193,7 @@ fn the_search_cures_an_overload_with_another_instance() {
     while search.go_on(|| true).is_some() {}
     let mut remedies = search.remedies().expect("it has found an overload");
     while remedies.go_on(|| true).is_some() {}
-    assert_eq!(remedies.remedy().map(SearchRemedy::instruction), Some("Run 3 instances of the service."));
+    assert_eq!(remedies.remedy().unwrap().fix.title(), "Run 3 instances");
 }
 
 #[test]

@@ -4,7 +4,6 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Command, ServiceOption};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::analysis::RemedySearch;
-use replicarium_table::advice::Step;
 use replicarium_table::grid::request::ADD_SERVER;
 use replicarium_table::grid::service::InstanceState;
 use replicarium_table::origin::ADDED_SERVERS_LIMIT;
@@ -16,6 +15,7 @@ use super::judge_services::calls_after;
 use super::visitor::Visitor;
 use super::website::without_guide;
 use super::{S1, S2, S3};
+use crate::free_play::step::Step;
 use crate::player::message::{RunMessage, SearchMessage};
 
 impl Visitor {
@@ -86,11 +86,11 @@ fn the_fix_for_three_faults_has_enough_instances_and_is_found_in_short_steps() {
     let steps = std::iter::from_fn(|| search.go_on(|| false)).count();
     assert!(steps > 30, "each of {steps} steps simulates at most 100 ms");
     let remedy = search.remedy().unwrap();
-    assert!(remedy.instruction().contains("run 5 instances"), "{}", remedy.instruction());
+    assert!(remedy.fix.clauses().contains(&"run 5 instances".to_owned()), "{}", remedy.advice);
 
     let mut fixed = visitor.session().clone();
-    for command in remedy.commands() {
-        fixed.apply(command.clone()).unwrap();
+    for command in remedy.fix.commands(visitor.session()).unwrap() {
+        fixed.apply(command).unwrap();
     }
     fixed.advance(fixed.now() + Span::from_millis(2_000));
     assert!(calls_after(&fixed, WEBSITE, &attack).are_all_served());

@@ -15,8 +15,9 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::time_slice::{NextSlice, time_slice};
-use crate::search::form::Change;
-use crate::search::game::{Game, Work};
+pub use crate::search::form::Change;
+pub use crate::search::game::Game;
+use crate::search::game::Work;
 pub use crate::search::rerun::BeforeAndAfter;
 pub use crate::search::singles::FaultsToPlay;
 use crate::searched::Shared;
@@ -87,7 +88,7 @@ impl Component for SearchPanel {
             self.keep_focus();
         }
         match input {
-            Input::Change(change) => game.form.apply(change),
+            Input::Change(change) => game.change(change),
             Input::Toggle => game.toggle(),
             Input::Slice => game.step(time_slice()),
             Input::TryPairs => game.try_pairs(),
@@ -105,11 +106,11 @@ impl Component for SearchPanel {
                 (None, _) => {}
             },
         }
-        if let Some(fixed) = game.to_adopt.take() {
+        if let Some(fixed) = game.take_fixed_run() {
             props.fix.emit(Rc::new(fixed));
         }
         let link = ctx.link().clone();
-        self.next = game.work.as_ref().map(|_| NextSlice::new(move || link.send_message(Message(Input::Slice))));
+        self.next = game.is_working().then(|| NextSlice::new(move || link.send_message(Message(Input::Slice))));
         true
     }
 

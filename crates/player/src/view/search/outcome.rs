@@ -40,7 +40,7 @@ pub(super) fn draw(game: &Game, send: &Callback<Input>) -> Html {
     html! {
         <section>
             if !matches!(game.work, Some(Work::Opening(_) | Work::Singles(_))) {
-                <h3>{ if game.found().is_some() { "The worst that a search found" } else { "Sequences of failures" } }</h3>
+                <h3>{ if game.found().is_some() { "One failure that the search found" } else { "Sequences of failures" } }</h3>
             }
             <p class="search-sentence" role="status" data-testid="search-sentence">{ sentence }</p>
             { rest }

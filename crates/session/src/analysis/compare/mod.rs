@@ -289,8 +289,14 @@ impl Comparison {
     /// A summary of the outcomes, in a few sentences; empty until the comparison has finished.
     #[must_use]
     pub fn summary(&self) -> String {
+        self.summary_with(None)
+    }
+
+    /// The summary, with the caller's own sentence about lost data if it has one.
+    #[must_use]
+    pub fn summary_with(&self, losses: Option<String>) -> String {
         let writes = self.timelines.of.each_ref().map(|timeline| &timeline.writes);
-        self.end.as_ref().map_or_else(String::new, |[a, b]| table::summary(a, b, writes))
+        self.end.as_ref().map_or_else(String::new, |[a, b]| table::summary(a, b, writes, losses))
     }
 
     fn outcomes(&self) -> [RunOutcome; 2] {

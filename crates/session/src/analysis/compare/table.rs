@@ -195,11 +195,13 @@ fn percentile(times: &Times, of: impl Fn(&Times) -> Span) -> Measure {
 }
 
 /// Summarizes the table in a few sentences.
-pub(super) fn summary(a: &RunOutcome, b: &RunOutcome, writes: [&WriteTimes; 2]) -> String {
+pub(super) fn summary(a: &RunOutcome, b: &RunOutcome, writes: [&WriteTimes; 2], losses: Option<String>) -> String {
     let rows = rows(a, b);
     let find = |key: &str| rows.iter().find(|row| row.key == key);
-    let mut sentences = Vec::new();
-    if let Some(OutcomeRow { a: Measure::Count(a), b: Measure::Count(b), .. }) = find("lost") {
+    let mut sentences = Vec::from_iter(losses);
+    if sentences.is_empty()
+        && let Some(OutcomeRow { a: Measure::Count(a), b: Measure::Count(b), .. }) = find("lost")
+    {
         let files = |count: u64| match count {
             0 => "none".to_owned(),
             count => count.to_string(),

@@ -1,44 +1,45 @@
-//! The changes of a design that are worth trying against one trouble, and the design with some of them.
-
-use replicarium_engine::replication::ControlRemedy;
-use std::sync::Arc;
+//! The sets of changes that are worth trying against one trouble, ordered by cost.
 
 use replicarium_engine::check::LostWrite;
-use replicarium_engine::replication::{DataType, Description, Failover, Policy, PolicyRemedy, Roles};
+use replicarium_engine::replication::{Acks, DataType, Policy, PolicyRemedy, Property, Standbys};
 use replicarium_engine::sim::EventId;
 use replicarium_engine::world::{Command, FileRequest, ServiceDescription};
-use replicarium_scenario::embedding::without_entry;
-use replicarium_scenario::{Override, Scenario, TimedCommand};
+use replicarium_scenario::Scenario;
 
-use super::change::{RemedyChange, by_cost, services, sort_by_cost};
+use super::change::{BackupChange, RemedyChange, ServiceChange};
 use super::copies::FileCopies;
+use super::offers::SettingValue;
 use super::policy::weakest_since;
-use super::setting::settings_for;
-use super::system;
+use super::{Design, ack_level, defaults, system};
 use crate::analysis::trouble::Trouble;
 use crate::session::Session;
 
-/// The sets of changes that could help, given the policy since an event. The cheapest is first.
+/// The maximum number of pairs of changes to try.
+const PAIRS_LIMIT: usize = 150;
+/// How many more copies of a file are tried.
+const MORE_COPIES_LIMIT: u8 = 3;
+
+/// The sets of changes that could help in `session`, given the policy since an event. The cheapest is first.
 pub(crate) fn helpful(
+    design: &Design,
     session: &Session,
-    file: &str,
     trouble: Trouble,
     copies: FileCopies,
     since: EventId,
 ) -> Vec<Vec<RemedyChange>> {
-    let scenario = session.scenario();
-    let commands = session.commands_since_entry();
-    let service = session.world.describe_service(file);
-    let file = stored_name(session, file);
+    let Design { scenario, file, .. } = design;
+    let service = design.service.as_ref().and_then(|name| session.world.describe_service(name));
+    let servers = session.world.servers().count();
     let policy = weakest_since(session, file, since);
-    let mut singles = RemedyChange::candidates(scenario, &policy, copies, edited_as(session));
+    let mut singles = single_changes(design, &policy, copies, edited_as(session));
     if let Some(service) = &service {
-        singles.retain(|change| concerns_service(*change, service, trouble));
+        singles.retain(|change| concerns_service(change, service, trouble));
         if trouble.is_about_availability() {
-            singles.extend(services::candidates(service, session.world.servers().count()));
+            let own = ServiceChange::candidates(service, servers).into_iter();
+            singles.extend(own.map(|change| RemedyChange::Service(service.name.clone(), change)));
         }
-        singles.sort_by_key(|change| change.price());
     }
+    singles.sort_by_key(RemedyChange::price);
     let id = session.world.files().find(|id| session.file_name(*id) == file);
     let undone = || session.world.undone_write(id?).filter(|_| trouble == Trouble::Stale);
     let lost = id.and_then(|id| session.world.lost_write(id)).or_else(undone);
@@ -50,31 +51,106 @@ pub(crate) fn helpful(
     if is_conflict(lost, trouble) {
         singles.retain(|change| !matches!(change, RemedyChange::OneMoreServer | RemedyChange::Copies { .. }));
     }
-    singles.retain(|change| change.has_effect(scenario, &commands, file));
+    singles.retain(|change| has_effect(change, design));
     let mut sets = if let Some(configuration) = scenario.system() {
         system::sets(scenario, &configuration, singles, trouble, session.events().incidents())
     } else {
         let mut sets = by_cost(&singles);
         sets.extend(dependent_pairs(&singles, &policy, scenario.settings.servers.len()));
-        sets.extend(with_server_and_shared_load(&singles, session.world.servers().count()));
+        sets.extend(service.and_then(|service| with_server_and_shared_load(&singles, &service.name, servers)));
         sort_by_cost(&mut sets);
         sets
     };
     if copies.is_adjustable {
-        // The cluster would add the missing copies by itself, and the advice would hide what saves the file.
+        // Such a set needs more copies, and is tried with them at their price.
         sets.retain(|changes| !copies.are_too_few_for(changes, &policy));
     }
     sets
 }
 
-/// The name of the file that a service reads. Any other name stays as it is.
-fn stored_name<'a>(session: &'a Session, name: &'a str) -> &'a str {
-    let file = session.world.describe_service(name).and_then(|service| service.reads);
-    file.map_or(name, |file| session.file_name(file))
+/// The changes that may save a file under this policy.
+fn single_changes(
+    design: &Design,
+    policy: &Policy,
+    copies: FileCopies,
+    edited_as: Option<DataType>,
+) -> Vec<RemedyChange> {
+    let settings = &design.scenario.settings;
+    let servers = settings.servers.len();
+    let has_standbys = policy.control.standbys != Standbys::default();
+    // Named standbys need a number of acks.
+    let fits = |remedy: &PolicyRemedy| {
+        let mut changed = *policy;
+        remedy.apply(&mut changed);
+        !has_standbys || changed.promises().acks.by != Acks::All
+    };
+    let rules = policy.remedies(servers, copies.promoted_by_hand).into_iter().filter(fits);
+    let mut found: Vec<RemedyChange> = rules.map(RemedyChange::Rule).collect();
+    let protocol = policy.description();
+    found.extend((!protocol.has(Property::AnyMemberServes)).then_some(RemedyChange::ReadFromPrimary));
+    if let Some(now) = copies.now.filter(|now| *now == 1 || !protocol.splits_files()) {
+        // With one server a second copy takes a second server too, which is tried as a pair.
+        let all = u8::try_from(servers.max(2)).unwrap_or(u8::MAX);
+        // Where only the ring can place copies, it may take all servers to include the present one.
+        let is_tried = |count: &u8| count - now <= MORE_COPIES_LIMIT || (now == 1 && *count == all);
+        let counts = (now.saturating_add(1)..=all).filter(is_tried);
+        found.extend(counts.map(|copies| RemedyChange::Copies { files: vec![design.file.clone()], copies }));
+    }
+    if settings.coordinators < 3 && settings.needs_coordinator() {
+        found.push(RemedyChange::ThreeCoordinators);
+    }
+    let ack_level = RemedyChange::AckLevel(ack_level::default_ack_level(policy));
+    found.extend([RemedyChange::OneMoreServer, ack_level, RemedyChange::DefaultTimeouts]);
+    found.extend(BackupChange::candidates(design).into_iter().map(RemedyChange::Backup));
+    if settings.clients.iter().any(|client| client.attempts > 1 && !client.with_key) {
+        found.push(RemedyChange::IdempotencyKey);
+    }
+    // A real database has its own defaults.
+    if design.scenario.system().is_none() {
+        found.extend(defaults::changed_rules(policy.control).map(RemedyChange::DefaultRule));
+    }
+    found.extend(has_standbys.then_some(RemedyChange::AnyStandby));
+    // No protocol replicates a file with one copy, so its settings can't matter.
+    if copies.now != Some(1) {
+        let values = SettingValue::all(policy, copies.now.map(usize::from), servers, edited_as);
+        found.extend(values.into_iter().map(RemedyChange::Setting));
+    }
+    found
+}
+
+/// Whether the changed run can differ from the original. Reads that all go to the primary can't be moved there.
+fn has_effect(change: &RemedyChange, design: &Design) -> bool {
+    let mut changed = Scenario::clone(&design.scenario);
+    change.apply(&mut changed);
+    changed != *design.scenario
+        || design.all_commands().any(|command| change.translate(command.clone()).as_ref() != Some(command))
+}
+
+/// The single changes and the pairs of recommended ones, cheapest first. `singles` must be sorted by price.
+pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
+    let pairs = (0..singles.len()).flat_map(|second| (0..second).map(move |first| [&singles[first], &singles[second]]));
+    let pairs = pairs
+        .filter(|[first, second]| {
+            !first.changes_same_setting(second) && !first.is_speculative() && !second.is_speculative()
+        })
+        .take(PAIRS_LIMIT)
+        .map(|pair| pair.map(RemedyChange::clone).into());
+    let mut sets: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![change.clone()]).chain(pairs).collect();
+    sort_by_cost(&mut sets);
+    sets
+}
+
+/// A pair costs slightly more than its more expensive change, so two settings are cheaper than a machine.
+fn sort_by_cost(sets: &mut [Vec<RemedyChange>]) {
+    sets.sort_by_cached_key(|set| {
+        let mut prices: Vec<_> = set.iter().map(RemedyChange::price).collect();
+        prices.sort_by(|one, other| other.cmp(one));
+        prices
+    });
 }
 
 /// Whether a change that may save a file can help a service too.
-fn concerns_service(change: RemedyChange, service: &ServiceDescription, trouble: Trouble) -> bool {
+fn concerns_service(change: &RemedyChange, service: &ServiceDescription, trouble: Trouble) -> bool {
     match change {
         RemedyChange::OneMoreServer => true,
         _ if trouble == Trouble::Overloaded => false,
@@ -87,9 +163,10 @@ fn concerns_service(change: RemedyChange, service: &ServiceDescription, trouble:
 }
 
 /// A standby's capacity counts only once the load is shared, so an instance on a new server takes three changes.
-fn with_server_and_shared_load(singles: &[RemedyChange], servers: usize) -> Option<Vec<RemedyChange>> {
-    let instances = RemedyChange::Instances { instances: u8::try_from(servers + 1).ok()? };
-    let changes = vec![RemedyChange::ShareLoad, instances, RemedyChange::OneMoreServer];
+fn with_server_and_shared_load(singles: &[RemedyChange], service: &str, servers: usize) -> Option<Vec<RemedyChange>> {
+    let own = |change| RemedyChange::Service(service.to_owned(), change);
+    let instances = ServiceChange::Instances(u8::try_from(servers + 1).ok()?);
+    let changes = vec![own(ServiceChange::ShareLoad), own(instances), RemedyChange::OneMoreServer];
     changes.iter().all(|change| singles.contains(change)).then_some(changes)
 }
 
@@ -98,13 +175,13 @@ fn with_server_and_shared_load(singles: &[RemedyChange], servers: usize) -> Opti
 fn dependent_pairs(singles: &[RemedyChange], policy: &Policy, servers: usize) -> Vec<Vec<RemedyChange>> {
     let recommended = policy.remedies(servers, false);
     let mut pairs = Vec::new();
-    for &single in singles {
+    for single in singles {
         let RemedyChange::Rule(first) = single else { continue };
         let mut changed = *policy;
         first.apply(&mut changed);
         for second in changed.remedies(servers, false) {
             if second.name() != first.name() && !recommended.contains(&second) {
-                pairs.push(vec![single, RemedyChange::Rule(second)]);
+                pairs.push(vec![single.clone(), RemedyChange::Rule(second)]);
             }
         }
     }
@@ -126,7 +203,9 @@ pub(crate) fn with_one_more_server(
     let with_server = |rule| {
         let mut changes = vec![RemedyChange::OneMoreServer, RemedyChange::Rule(rule)];
         if copies.are_too_few_for(&changes, &policy) {
-            changes.extend(u8::try_from(servers + 1).map(|copies| RemedyChange::Copies { copies }));
+            changes.extend(
+                u8::try_from(servers + 1).map(|copies| RemedyChange::Copies { files: vec![file.to_owned()], copies }),
+            );
         }
         changes
     };
@@ -148,162 +227,4 @@ fn edited_as(session: &Session) -> Option<DataType> {
     let first = types.next()?;
     (types.all(|other| other == first) && session.world.files().all(|file| session.world.records_values(file)))
         .then_some(first)
-}
-
-/// A scenario, and the file or the service that a remedy has to save.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Design {
-    pub scenario: Arc<Scenario>,
-    /// For a service, this is the file that it reads, or else its own name.
-    pub file: String,
-    service: Option<String>,
-}
-
-impl Design {
-    /// `subject` is the name of a file or a service in `session`.
-    pub(crate) fn new(session: &Session, scenario: Arc<Scenario>, subject: &str) -> Self {
-        let service = session.world.describe_service(subject).map(|service| service.name);
-        Self { scenario, file: stored_name(session, subject).to_owned(), service }
-    }
-
-    pub(crate) fn has_file(&self) -> bool {
-        self.service.as_ref() != Some(&self.file)
-    }
-
-    pub(crate) fn changed(&self, changes: &[RemedyChange]) -> Scenario {
-        let mut changed = system::changed(&self.scenario, changes).unwrap_or_else(|| Scenario::clone(&self.scenario));
-        changed.plan = self.translate(changes, &self.scenario.plan);
-        for change in changes {
-            change.apply(&mut changed, &self.file);
-            services::apply(*change, &mut changed, self.service.as_deref());
-        }
-        changed
-    }
-
-    /// The equivalent commands in the changed run. Some may be dropped.
-    pub(crate) fn translate(&self, changes: &[RemedyChange], commands: &[TimedCommand]) -> Vec<TimedCommand> {
-        let translate = |TimedCommand { at, command }: TimedCommand| {
-            let command = changes
-                .iter()
-                .try_fold(command, |command, change| change.translate(command, &self.file, &self.scenario))?;
-            if self.service.is_none() || command.service() != self.service.as_deref() {
-                return Some(TimedCommand { at, command });
-            }
-            let command = changes.iter().fold(command, |command, change| services::translate(*change, command));
-            Some(TimedCommand { at, command })
-        };
-        commands.iter().cloned().filter_map(translate).collect()
-    }
-
-    /// The overrides that make the changes; empty if overrides alone can't.
-    pub(crate) fn overrides(&self, changes: &[RemedyChange]) -> Vec<Override> {
-        settings_for(changes, &self.scenario, &self.changed(changes))
-    }
-
-    /// Like `overrides`, but leaves the planned commands as they are.
-    pub(crate) fn overrides_without_plan(&self, changes: &[RemedyChange]) -> Vec<Override> {
-        let mut changed = self.changed(changes);
-        changed.plan.clone_from(&self.scenario.plan);
-        settings_for(changes, &self.scenario, &changed)
-    }
-
-    /// Another scenario with the changes, also in its plan. None if no overrides of its text make them.
-    pub(crate) fn applied_to(&self, original: &Scenario, changes: &[RemedyChange]) -> Option<Scenario> {
-        let is_dropped = |timed: &TimedCommand| self.translate(changes, std::slice::from_ref(timed)).is_empty();
-        let mut scenario = original.clone();
-        while let Some(index) = scenario.plan.iter().position(is_dropped) {
-            let removal = without_entry(&scenario, index + 1)?;
-            scenario = scenario.set(&removal.key, &removal.value).ok()?;
-        }
-        let design = Self { scenario: Arc::new(scenario), ..self.clone() };
-        let settings = design.overrides(changes);
-        if settings.is_empty() {
-            return None;
-        }
-        let overrides = [&design.scenario.overrides[..], &settings].concat();
-        let changed = Scenario::parse_with(&original.file_name(), &original.source, &overrides).ok()?;
-        // The entries of the text need not be in the order of the plan.
-        let expected = self.translate(changes, &original.plan);
-        let has_same_times = changed.plan.iter().map(|timed| timed.at).eq(expected.iter().map(|timed| timed.at));
-        has_same_times.then_some(changed)
-    }
-
-    /// What to change and what it costs, in the words of the protocol that the file has in the `changed` run.
-    pub(crate) fn advice(&self, changes: &[RemedyChange], changed: &Session) -> String {
-        self.advice_with_cost(changes, changed, None)
-    }
-
-    /// Like `advice`, with a further cost that a run has shown.
-    pub(crate) fn advice_with_cost(
-        &self,
-        changes: &[RemedyChange],
-        changed: &Session,
-        observed: Option<&str>,
-    ) -> String {
-        let cost = self.in_own_words(&cost_sentence(changes, observed), changed);
-        format!("{} {cost}", self.instruction(changes, changed))
-    }
-
-    /// The first sentence of the advice.
-    pub(crate) fn instruction(&self, changes: &[RemedyChange], changed: &Session) -> String {
-        self.in_own_words(&instruction(changes, &self.scenario), changed)
-    }
-
-    fn in_own_words(&self, text: &str, changed: &Session) -> String {
-        let protocol = changed.world.group_named(&self.file).map(|group| changed.world.description(group));
-        text.replace(Roles::PRIMARY.leader, protocol.and_then(Description::roles).unwrap_or(Roles::PRIMARY).leader)
-    }
-}
-
-fn instruction(changes: &[RemedyChange], scenario: &Scenario) -> String {
-    let is_automatic = scenario.settings.policy.control.failover == Failover::Automatic;
-    let describe = |change: &RemedyChange| match *change {
-        RemedyChange::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover)) if is_automatic => {
-            "promote no server by hand, and rely on automatic failover".to_owned()
-        }
-        change => change.describe(),
-    };
-    let clauses = changes.iter().map(describe).collect::<Vec<_>>().join(", and ");
-    let mut characters = clauses.chars();
-    let first = characters.next().map_or_else(String::new, |first| first.to_uppercase().collect());
-    format!("{first}{}{}.", characters.as_str(), system::caveat(scenario, changes).unwrap_or_default())
-}
-
-fn cost_sentence(changes: &[RemedyChange], observed: Option<&str>) -> String {
-    let known = changes.iter().filter(|change| !change.is_speculative() || change.weakens());
-    let mut costs: Vec<&str> = Vec::new();
-    // "Slower writes" is not repeated beside "slower writes across zones".
-    for cost in known.map(|change| change.cost()) {
-        costs.retain(|other| !cost.starts_with(other));
-        if !costs.iter().any(|other| other.starts_with(cost)) {
-            costs.push(cost);
-        }
-    }
-    costs.extend(observed);
-    if costs.is_empty() {
-        "Its cost was not measured.".to_owned()
-    } else {
-        format!("The cost is {}.", costs.join(", plus "))
-    }
-}
-
-impl FileCopies {
-    /// Whether the changes raise the number of servers that a write needs above the copies that they leave the file.
-    fn are_too_few_for(self, changes: &[RemedyChange], policy: &Policy) -> bool {
-        let Some(mut copies) = self.now else { return false };
-        let mut changed = *policy;
-        for change in changes {
-            match *change {
-                RemedyChange::Rule(remedy) => remedy.apply(&mut changed),
-                RemedyChange::Setting(setting) => setting.apply(&mut changed),
-                RemedyChange::Copies { copies: more } => copies = more,
-                _ => {}
-            }
-        }
-        servers_needed(&changed) > servers_needed(policy).max(copies.into())
-    }
-}
-
-fn servers_needed(policy: &Policy) -> usize {
-    (policy.files.replicas_needed(policy) + 1).max(policy.promises().acks.in_sync_min)
 }

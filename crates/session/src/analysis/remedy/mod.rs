@@ -1,5 +1,8 @@
 //! The one search for a remedy: which changes are candidates, in which order they are tested, and which one is chosen.
 //!
+//! A candidate becomes a [`Fix`], which lists everything that differs afterwards. The same value is tested, put into words
+//! and applied.
+//!
 //! *Why*, the search and the database answer differ only in how they test a candidate. Each repeats what showed the
 //! trouble, and reports a [`Verdict`].
 //!
@@ -9,13 +12,15 @@
 //! if finding the failure took more than one fault, or if `--schedules` is too low to try every single fault again.
 
 mod ack_level;
-mod backups;
 mod candidates;
 mod change;
 mod copies;
 mod defaults;
+mod design;
+mod fix;
 mod offers;
 pub(super) mod policy;
+mod requirements;
 mod running;
 mod running_test;
 mod setting;
@@ -23,10 +28,13 @@ mod system;
 
 use replicarium_systems::{Configuration, Safeguard};
 
-pub(super) use self::candidates::{Design, helpful, with_one_more_server};
-pub use self::change::RemedyChange;
+pub(super) use self::candidates::{helpful, with_one_more_server};
+pub use self::change::{BackupChange, RemedyChange, ServiceChange};
 pub(super) use self::copies::FileCopies;
+pub(super) use self::design::Design;
+pub use self::fix::Fix;
 pub use self::offers::SettingValue;
+pub(super) use self::requirements::{Requirements, serving};
 pub(super) use self::running::{Goal, RunningCluster};
 pub(super) use self::running_test::RunningTest;
 use super::Progress;
@@ -54,14 +62,14 @@ pub(super) struct Selection<R> {
 }
 
 fn is_speculative(changes: &[RemedyChange]) -> bool {
-    changes.iter().any(|change| change.is_speculative())
+    changes.iter().any(RemedyChange::is_speculative)
 }
 
 /// Added replicas and the settings that wait for them can be left out only together. Empty if none are added.
 fn without_replicas(changes: &[RemedyChange]) -> Vec<RemedyChange> {
     let has = |change: &RemedyChange, is: fn(Safeguard) -> bool| change.safeguard().is_some_and(is);
     let adds_replicas = changes.iter().any(|change| has(change, Safeguard::adds_copies));
-    changes.iter().filter(|change| adds_replicas && !has(change, Safeguard::needs_replicas)).copied().collect()
+    changes.iter().filter(|change| adds_replicas && !has(change, Safeguard::needs_replicas)).cloned().collect()
 }
 
 impl<R> Selection<R> {
@@ -124,8 +132,7 @@ impl<R> Selection<R> {
 
     /// Leaves out the changes that give a file its own group of fewer than so many servers.
     pub(super) fn drop_copies_below(&mut self, servers: usize) {
-        let is_partial =
-            |change: &RemedyChange| matches!(change, RemedyChange::Copies { copies } if usize::from(*copies) < servers);
+        let is_partial = |change: &RemedyChange| matches!(change, RemedyChange::Copies { copies, .. } if usize::from(*copies) < servers);
         self.waiting.retain(|changes| !changes.iter().any(is_partial));
     }
 

@@ -2,20 +2,16 @@
 //! and one safer rule.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::replication::{CopyCount, counted};
-use replicarium_engine::sim::{FileId, NodeId, ServerId};
-use replicarium_engine::text::{listed, shortened};
+use replicarium_engine::replication::CopyCount;
+use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Command, ServerStatus, ServerView, ServiceDescription, ServiceOption, View};
+use replicarium_engine::world::{ServerStatus, ServiceDescription, View};
 use replicarium_scenario::TimedCommand;
 
-use super::RemedyChange;
-use super::change::services;
+use super::change::services::{more_instances, wanted_instances};
+use super::change::{RemedyChange, ServiceChange, revival};
 use crate::analysis::adjustable::wanted_copies;
 use crate::session::Session;
-
-/// More files than this are only counted.
-const NAMES_LIMIT: usize = 2;
 
 /// What has to survive an attack.
 pub(crate) enum Goal {
@@ -34,156 +30,87 @@ pub(crate) struct RunningCluster {
     pub servers_limit: usize,
 }
 
-/// The commands that make some changes.
-#[derive(Default)]
-pub(crate) struct Reconfiguration {
-    pub commands: Vec<Command>,
-    /// Each is an imperative in lower case.
-    pub clauses: Vec<String>,
-}
-
 impl RunningCluster {
     /// The sets of changes to try, the cheapest first.
     pub fn candidates(&self) -> Vec<Vec<RemedyChange>> {
-        match self.goal {
-            Goal::Writes(_) => self.candidates_for_writes(),
-            Goal::Calls(_) => self.service().map_or_default(|service| self.candidates_for_service(&service)),
-        }
-    }
-
-    fn service(&self) -> Option<ServiceDescription> {
-        let Goal::Calls(name) = &self.goal else { return None };
-        self.session.world.describe_service(name)
+        let view = self.session.view();
+        let mut sets = match &self.goal {
+            Goal::Writes(_) => self.candidates_for_writes(&view),
+            Goal::Calls(name) => {
+                let service = self.session.world.describe_service(name);
+                service.map_or_default(|service| self.candidates_for_service(&service, &view))
+            }
+        };
+        sets.retain(|changes| !changes.is_empty());
+        sets
     }
 
     /// The fewest instances come first. Each number is tried alone, with shared load, with more copies, and with both.
-    fn candidates_for_service(&self, service: &ServiceDescription) -> Vec<Vec<RemedyChange>> {
+    fn candidates_for_service(&self, service: &ServiceDescription, view: &View) -> Vec<Vec<RemedyChange>> {
         // The service must outlast the attack's faults, and any one kill.
         let faults = self.attack.iter().filter(|timed| timed.command.is_fault()).count().max(1);
-        let mut counts = services::with_spares(service, self.servers_limit, faults);
-        let sharing: Vec<RemedyChange> = counts.extract_if(.., |change| *change == RemedyChange::ShareLoad).collect();
-        let mut additions = vec![Vec::new(), sharing.clone()];
-        if let Ok(copies) = u8::try_from(faults + 1)
-            && service.reads.is_some()
-        {
-            let more = vec![RemedyChange::Copies { copies }];
-            additions.extend([more.clone(), [sharing, more].concat()]);
+        let own = |change| RemedyChange::Service(service.name.clone(), change);
+        let sharing = [None].into_iter().chain((!service.shares_load).then_some(Some(ServiceChange::ShareLoad)));
+        let copies = [None].into_iter().chain(service.reads.map(|_| u8::try_from(faults + 1).ok()));
+        let mut sets = Vec::new();
+        for instances in [None].into_iter().chain(more_instances(service, self.servers_limit, faults).map(Some)) {
+            for (copies, sharing) in copies.clone().flat_map(|copies| sharing.clone().map(move |one| (copies, one))) {
+                // The present instances need their servers too, so that bringing one back is a fix of its own.
+                let servers = wanted_instances(service).max(instances.max(copies).map_or(0, usize::from));
+                let mut changes = self.enough_servers(servers, view);
+                changes.extend(instances.map(ServiceChange::Instances).into_iter().chain(sharing).map(own));
+                changes.extend(copies.and_then(|copies| self.more_copies(service.reads.as_slice(), copies)));
+                sets.push(changes);
+            }
         }
-        additions.dedup();
-        let instances = [Vec::new()].into_iter().chain(counts.into_iter().map(|count| vec![count]));
-        let with_additions = |count: Vec<RemedyChange>| additions.iter().map(move |more| [&count[..], more].concat());
-        instances.flat_map(with_additions).collect()
+        sets
     }
 
     /// The fewest copies come first, and with each number the cheapest rule.
-    fn candidates_for_writes(&self) -> Vec<Vec<RemedyChange>> {
+    fn candidates_for_writes(&self, view: &View) -> Vec<Vec<RemedyChange>> {
         let policy = self.session.settings().policy;
-        let with_copies = |copies: u8| {
-            let more = RemedyChange::Copies { copies };
-            let rules = policy.remedies(copies.into(), false).into_iter();
-            [vec![more]].into_iter().chain(rules.map(move |rule| vec![more, RemedyChange::Rule(rule)]))
-        };
-        (2..=u8::try_from(self.servers_limit).unwrap_or(u8::MAX)).flat_map(with_copies).collect()
-    }
-
-    /// None if they would change nothing.
-    pub fn reconfiguration(&self, changes: &[RemedyChange]) -> Option<Reconfiguration> {
-        let mut result = Reconfiguration::default();
-        self.provide_servers(self.needed_servers(changes), &mut result);
-        for change in changes {
-            match *change {
-                RemedyChange::Instances { instances } => {
-                    let service = self.service()?.name;
-                    result.commands.push(Command::SetInstances { service, instances, server: None });
-                    result.clauses.push(format!("run {instances} instances"));
-                }
-                RemedyChange::ShareLoad => {
-                    let options = vec![ServiceOption::active_active()];
-                    result.commands.push(Command::SetService { service: self.service()?.name, options });
-                    result.clauses.push("share the load".to_owned());
-                }
-                RemedyChange::Copies { copies } => {
-                    self.raise_copies(&self.affected(changes), copies, &mut result);
-                }
-                RemedyChange::Rule(rule) => {
-                    let mut policy = self.session.settings().policy;
-                    rule.apply(&mut policy);
-                    result.commands.push(Command::SetPolicy { changes: vec![policy.change(rule.name())?] });
-                    let needed = policy.promises().acks.in_sync_min;
-                    result.clauses.push(if needed > self.session.settings().policy.promises().acks.in_sync_min {
-                        format!("refuse a write that fewer than {needed} servers can store")
-                    } else {
-                        rule.describe()
-                    });
-                }
-                _ => return None,
+        let lost = self.lost_files();
+        let all = existing_files(&self.session);
+        let mut sets = Vec::new();
+        for copies in 2..=u8::try_from(self.servers_limit).unwrap_or(u8::MAX) {
+            for rule in [None].into_iter().chain(policy.remedies(copies.into(), false).into_iter().map(Some)) {
+                let mut changes = self.enough_servers(copies.into(), view);
+                // A rule applies to every file.
+                changes.extend(self.more_copies(if rule.is_some() { &all } else { &lost }, copies));
+                changes.extend(rule.map(RemedyChange::Rule));
+                sets.push(changes);
             }
         }
-        (!result.commands.is_empty()).then_some(result)
+        sets
     }
 
-    /// A service's present instances need their servers too, so that bringing one back is a change of its own.
-    fn needed_servers(&self, changes: &[RemedyChange]) -> usize {
-        let needs = changes.iter().map(|change| match *change {
-            RemedyChange::Copies { copies: count } | RemedyChange::Instances { instances: count } => count.into(),
-            _ => 0,
-        });
-        let present = self.service().map(|service| service.wanted.map_or(service.servers.len(), usize::from));
-        needs.chain(present).max().unwrap_or(0)
-    }
-
-    /// A rule applies to every file.
-    pub(super) fn affected(&self, changes: &[RemedyChange]) -> Vec<FileId> {
-        let has_rule = changes.iter().any(|change| change.rule().is_some());
+    /// The files of which the attack loses a write.
+    pub(super) fn lost_files(&self) -> Vec<FileId> {
+        let Goal::Writes(lost) = &self.goal else { return Vec::new() };
         let mut files = existing_files(&self.session);
-        files.retain(|file| match &self.goal {
-            Goal::Writes(lost) => has_rule || lost.iter().any(|name| name == self.session.file_name(*file)),
-            Goal::Calls(_) => self.service().is_some_and(|service| service.reads == Some(*file)),
-        });
+        files.retain(|file| lost.iter().any(|name| name == self.session.file_name(*file)));
         files
     }
 
-    fn provide_servers(&self, needed: usize, result: &mut Reconfiguration) {
-        let view = self.session.view();
-        let staying = || view.servers.iter().filter(|server| self.session.is_staying(server.id));
-        let is_killed = |server: &&ServerView| server.status == ServerStatus::Killed;
-        let missing = needed.saturating_sub(staying().filter(|server| !is_killed(server)).count());
+    /// The changes after which so many servers are in service.
+    fn enough_servers(&self, needed: usize, view: &View) -> Vec<RemedyChange> {
+        let staying = view.servers.iter().filter(|server| self.session.is_staying(server.id));
+        let (killed, others): (Vec<_>, Vec<_>) = staying.partition(|server| server.status == ServerStatus::Killed);
+        let missing = needed.saturating_sub(others.len());
         let added = missing.min(self.servers_limit.saturating_sub(view.servers.len()));
         // A killed server comes back empty, so it can stand in for a new one.
-        let absent =
-            staying().filter(|server| !is_killed(server)).chain(staying().filter(is_killed).take(missing - added));
-        let mut revived: Vec<ServerId> = Vec::new();
-        for server in absent {
-            let Some(command) = revival(server, &view) else { continue };
-            revived.push(server.id);
-            if !result.commands.contains(&command) {
-                result.commands.push(command);
-            }
-        }
-        if !revived.is_empty() {
-            result.clauses.push(format!("bring back {}", listed(&revived)));
-        }
-        if added > 0 {
-            result.commands.extend(std::iter::repeat_n(Command::AddServer { zone: None }, added));
-            result.clauses.push(if added == 1 { "add a server".to_owned() } else { format!("add {added} servers") });
-        }
+        let wanted = others.into_iter().chain(killed.into_iter().take(missing - added)).map(|server| server.id);
+        let absent: Vec<ServerId> = wanted.filter(|server| revival(*server, view).is_some()).collect();
+        let revived = (!absent.is_empty()).then_some(RemedyChange::BringBack(absent));
+        revived.into_iter().chain((added > 0).then_some(RemedyChange::AddServers(added))).collect()
     }
 
-    fn raise_copies(&self, files: &[FileId], copies: u8, result: &mut Reconfiguration) {
+    /// None if all of the files have that many.
+    fn more_copies(&self, files: &[FileId], copies: u8) -> Option<RemedyChange> {
         let has_fewer = |file: &&FileId| matches!(wanted_copies(&self.session.world, **file), Some(CopyCount::Exactly(count)) if count < copies);
-        let names: Vec<&str> = files.iter().filter(has_fewer).map(|file| self.session.file_name(*file)).collect();
-        let raise = |name: &&str| Command::SetCopies {
-            file: (*name).to_owned(),
-            copies: CopyCount::Exactly(copies),
-            server: None,
-        };
-        result.commands.extend(names.iter().map(raise));
-        let files = match names.len() {
-            0 => return,
-            1..=NAMES_LIMIT => listed(&names.iter().map(|name| shortened(name)).collect::<Vec<_>>()),
-            count => counted(count as u64, "file"),
-        };
-        result.clauses.push(format!("keep {copies} copies of {files}"));
+        let files: Vec<String> =
+            files.iter().filter(has_fewer).map(|file| self.session.file_name(*file).to_owned()).collect();
+        (!files.is_empty()).then_some(RemedyChange::Copies { files, copies })
     }
 }
 
@@ -192,17 +119,4 @@ pub(super) fn existing_files(session: &Session) -> Vec<FileId> {
     let has_copy = |row: &LedgerRow| row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);
     let rows = session.world.ledger().rows.into_iter();
     rows.filter(|row| row.verdict != Verdict::Deleted && has_copy(row)).map(|row| row.file).collect()
-}
-
-/// The command that brings a server back, unless it is in service.
-fn revival(server: &ServerView, view: &View) -> Option<Command> {
-    let id = server.id;
-    match server.status {
-        ServerStatus::Killed | ServerStatus::Crashed => Some(Command::Restart { server: id }),
-        ServerStatus::Paused => Some(Command::Resume { server: id }),
-        ServerStatus::Up => {
-            let mut cuts = view.links.iter().filter(|link| link.cut && link.first == id.into());
-            cuts.any(|link| matches!(link.second, NodeId::Coordinator(_))).then_some(Command::HealAll)
-        }
-    }
 }

@@ -4,8 +4,8 @@ use std::ops::ControlFlow;
 
 use replicarium_engine::sim::{FileId, ServerId, Span, Time};
 
-use super::RemedyChange;
 use super::running::{Goal, RunningCluster, existing_files};
+use super::{Fix, Requirements, serving};
 use crate::analysis::write_probe::refuses_writes;
 use crate::session::Session;
 
@@ -28,7 +28,8 @@ enum Task {
 
 /// The test of one candidate.
 pub(crate) struct RunningTest {
-    changes: Vec<RemedyChange>,
+    /// The files that must take writes afterwards.
+    changed_files: Vec<FileId>,
     session: Session,
     /// The cluster with the changes, before the attack.
     changed: Session,
@@ -37,10 +38,10 @@ pub(crate) struct RunningTest {
 }
 
 impl RunningTest {
-    /// None if the changes can't be made, or change nothing.
-    pub fn new(cluster: &RunningCluster, changes: &[RemedyChange]) -> Option<Self> {
+    /// None if the changes can't be made.
+    pub fn new(cluster: &RunningCluster, fix: &Fix) -> Option<Self> {
         let mut session = cluster.session.clone();
-        for command in cluster.reconfiguration(changes)?.commands {
+        for command in fix.commands(&cluster.session)? {
             session.apply(command).ok()?;
         }
         let start = session.now() + SETTLING;
@@ -56,16 +57,18 @@ impl RunningTest {
         }
         tasks.push(Task::JudgeAttack);
         tasks.reverse();
-        Some(Self { changes: changes.to_vec(), changed: session.clone(), session, tasks })
+        let has_rule = fix.changes().iter().any(|change| change.rule().is_some());
+        let changed_files = if has_rule { existing_files(&cluster.session) } else { cluster.lost_files() };
+        Some(Self { changed_files, changed: session.clone(), session, tasks })
     }
 
     /// Ends with the changed cluster if that has passed the test.
-    pub fn step(&mut self, cluster: &RunningCluster) -> ControlFlow<Option<Session>> {
+    pub fn step(&mut self, cluster: &RunningCluster, requirements: &Requirements) -> ControlFlow<Option<Session>> {
         let Some(task) = self.tasks.pop() else { return ControlFlow::Break(Some(self.changed.clone())) };
-        if self.passes(&task, cluster) { ControlFlow::Continue(()) } else { ControlFlow::Break(None) }
+        if self.passes(&task, cluster, requirements) { ControlFlow::Continue(()) } else { ControlFlow::Break(None) }
     }
 
-    fn passes(&mut self, task: &Task, cluster: &RunningCluster) -> bool {
+    fn passes(&mut self, task: &Task, cluster: &RunningCluster, requirements: &Requirements) -> bool {
         match (task, &cluster.goal) {
             (Task::WaitUntil(until), _) => {
                 let next = (self.session.now() + STEP).min(*until);
@@ -77,15 +80,14 @@ impl RunningTest {
             }
             (Task::KeepChanged, _) => {
                 self.changed = self.session.clone();
-                true
+                requirements.are_met(&self.changed.world)
             }
             // A refused command would make a survival meaningless.
             (Task::Attack(index), _) => self.session.apply(cluster.attack[*index].command.clone()).is_ok(),
-            (Task::JudgeAttack, Goal::Writes(_)) => self.has_lost_nothing() && self.takes_writes(cluster),
+            (Task::JudgeAttack, Goal::Writes(_)) => self.has_lost_nothing() && self.takes_writes(),
             (Task::JudgeAttack, Goal::Calls(name)) => {
                 self.tasks.extend(self.changed.world.servers_of_service(name).into_iter().map(Task::Kill));
-                self.session.world.lasting_service_trouble(name).is_none()
-                    && self.changed.world.service_trouble(name).is_none()
+                serving(&self.session.world, name).is_some()
             }
             (Task::Kill(server), Goal::Calls(name)) => self.changed.world.single_point(name, *server).is_none(),
             (Task::Kill(_), Goal::Writes(_)) => unreachable!("only a service is tested with further kills"),
@@ -99,9 +101,9 @@ impl RunningTest {
     }
 
     /// Whether the changed files take writes while a server is down.
-    fn takes_writes(&self, cluster: &RunningCluster) -> bool {
+    fn takes_writes(&self) -> bool {
         let world = self.changed.copy_of_world();
         let is_available = |file: FileId| !refuses_writes(&world, &world.ledger_row(file), 1);
-        cluster.affected(&self.changes).into_iter().all(is_available)
+        self.changed_files.iter().copied().all(is_available)
     }
 }

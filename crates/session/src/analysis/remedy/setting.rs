@@ -3,85 +3,88 @@
 use replicarium_engine::notation::Value;
 use replicarium_engine::replication::CopyCount;
 use replicarium_engine::sim::ClientId;
-use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
-use replicarium_scenario::values;
-use replicarium_scenario::{Override, Scenario, toml_string};
+use replicarium_engine::world::{Command, FileRequest, ReadFrom};
+use replicarium_scenario::{Override, Scenario, command_text, values};
 
 use super::change::RemedyChange;
 use super::system;
 
-/// The overrides that turn a scenario's text into exactly the scenario that was tried. Empty if there are none, for
+/// The overrides that turn a scenario's text into exactly the scenario that was tried. None if there are none, for
 /// example because a planned command was dropped.
-pub(super) fn settings_for(changes: &[RemedyChange], before: &Scenario, tried: &Scenario) -> Vec<Override> {
-    let known = all_values(system::changed(before, changes).as_ref().unwrap_or(before));
+pub(super) fn overrides_between(
+    before: &Scenario,
+    tried: &Scenario,
+    changes: &[RemedyChange],
+) -> Option<Vec<Override>> {
+    let with_system = system::changed(before, changes);
+    let known = design_values(with_system.as_ref().unwrap_or(before));
     // The scenario may have the value already, if an operator changed the rule during the run.
     let is_rule = |key: &str| {
         let name = key.strip_prefix("policy.").or_else(|| key.strip_prefix("protocol."));
         name.is_some() && changes.iter().any(|change| change.rule() == name)
     };
-    let changed = all_values(tried).into_iter().filter(|setting| is_rule(&setting.0) || !known.contains(setting));
+    let to_override = |(key, value): (String, Value)| Override { key, value: value.setting() };
+    let changed = design_values(tried).into_iter().filter(|setting| is_rule(&setting.0) || !known.contains(setting));
     let added = tried.overrides.iter().skip(before.overrides.len()).cloned();
-    let changed = changed.map(|(key, value)| Override { key, value: value.setting() });
-    let replaced = without_named_server(before, tried);
-    let changed = changed.filter(|one| replaced.iter().all(|whole| !one.key.starts_with(&whole.key)));
-    let settings: Vec<Override> = added.chain(changed).chain(replaced.clone()).collect();
+    let design: Vec<Override> = added.chain(changed.map(to_override)).collect();
+    let known = plan_values(before);
+    let fields = plan_values(tried).into_iter().filter(|setting| !known.contains(setting)).map(to_override).collect();
     // If the text specifies the number of servers, that number has to grow too.
-    let servers = Override { key: "cluster.servers".to_owned(), value: tried.settings.servers.len().to_string() };
-    let with_servers = changes.contains(&RemedyChange::OneMoreServer).then(|| [&settings[..], &[servers]].concat());
-    [settings].into_iter().chain(with_servers).find(|settings| is_tried(before, settings, tried)).unwrap_or_default()
+    let servers = [Override { key: "cluster.servers".to_owned(), value: tried.settings.servers.len().to_string() }];
+    let attempts = |plan: Vec<Override>| [[&design[..], &plan].concat(), [&design[..], &plan, &servers].concat()];
+    let mut attempts = [fields, replaced_commands(before, tried)].into_iter().flat_map(attempts);
+    attempts.find(|settings| is_tried(before, settings, tried))
 }
 
-/// No override removes a key, so a `set_copies` that has lost its server is replaced as a whole.
-fn without_named_server(before: &Scenario, tried: &Scenario) -> Vec<Override> {
-    let mut replaced = Vec::new();
-    for (number, (old, new)) in (1_usize..).zip(before.plan.iter().zip(&tried.plan)) {
-        if let Command::SetCopies { server: Some(_), .. } = old.command
-            && let Command::SetCopies { file, copies, server: None } = &new.command
-        {
-            let copies = match copies {
-                CopyCount::Exactly(count) => count.to_string(),
-                CopyCount::EveryServer => values::copies_value(Placement::EveryServer).setting(),
-            };
-            let value = format!("{{ file = {}, copies = {copies} }}", toml_string(file));
-            replaced.push(Override { key: format!("at[{number}].set_copies"), value });
-        }
-    }
-    replaced
+/// Each changed command of the plan as a whole, since no override removes one of its keys.
+fn replaced_commands(before: &Scenario, tried: &Scenario) -> Vec<Override> {
+    let changed = (1_usize..).zip(before.plan.iter().zip(&tried.plan)).filter(|(_, (old, new))| old != new);
+    let replacement = |number: usize, command: &Command| {
+        let entry = command_text(command)?;
+        let (keyword, value) = entry.split_once(" = ")?;
+        Some(Override { key: format!("at[{number}].{keyword}"), value: value.to_owned() })
+    };
+    changed.filter_map(|(number, (_, new))| replacement(number, &new.command)).collect()
 }
 
 /// Whether the scenario's text with these additional overrides parses to the scenario that was tried.
 fn is_tried(before: &Scenario, settings: &[Override], tried: &Scenario) -> bool {
     let all: Vec<Override> = before.overrides.iter().chain(settings).cloned().collect();
     Scenario::parse_with(&before.file_name(), &before.source, &all).is_ok_and(|read| {
-        (&read.settings, &read.files, &read.plan, &read.chaos)
-            == (&tried.settings, &tried.files, &tried.plan, &tried.chaos)
+        (&read.settings, &read.files, &read.backups, &read.plan, &read.chaos)
+            == (&tried.settings, &tried.files, &tried.backups, &tried.plan, &tried.chaos)
     })
 }
 
-/// Everything that a remedy can change, apart from the backups and the settings of a real database.
-fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
+fn in_table(table: String, fields: Vec<(&str, Value)>) -> impl Iterator<Item = (String, Value)> {
+    fields.into_iter().map(move |(name, value)| (format!("{table}.{name}"), value))
+}
+
+/// Everything that a remedy can change, apart from the plan, the services, the backups and a real database.
+fn design_values(scenario: &Scenario) -> Vec<(String, Value)> {
     let mut all = values::cluster_values(&scenario.settings);
-    let mut add = |table: String, fields: Vec<(&str, Value)>| {
-        all.extend(fields.into_iter().map(|(name, value)| (format!("{table}.{name}"), value)));
-    };
     for (number, client) in (1..).zip(&scenario.settings.clients) {
         let levels = scenario.settings.policy.clients.options(ClientId(number)).values();
-        add(format!("clients[{number}]"), [values::client_values(client), levels].concat());
+        all.extend(in_table(format!("clients[{number}]"), [values::client_values(client), levels].concat()));
     }
     for (number, (.., placement)) in (1_usize..).zip(&scenario.files) {
-        add(format!("files[{number}]"), vec![("copies", values::copies_value(*placement))]);
+        all.push((format!("files[{number}].copies"), values::copies_value(*placement)));
     }
+    all
+}
+
+/// The single fields of planned commands that a remedy can change.
+fn plan_values(scenario: &Scenario) -> Vec<(String, Value)> {
+    let mut all = Vec::new();
     for (number, timed) in (1_usize..).zip(&scenario.plan) {
         let (name, mut fields) = match *timed.command.plain() {
             _ if matches!(timed.command, Command::WithOptions { request: FileRequest::Merge { .. }, .. }) => {
                 ("merge", vec![])
             }
-            _ if matches!(timed.command, Command::ByClient { request: FileRequest::Edit { .. }, .. }) => continue,
             Command::Write { placement, .. } => ("write", vec![("copies", values::copies_value(placement))]),
             Command::SetCopies { copies: CopyCount::Exactly(count), .. } => {
                 ("set_copies", vec![("copies", usize::from(count).into())])
             }
-            Command::SetCopies { .. } => ("set_copies", vec![("copies", values::copies_value(Placement::EveryServer))]),
             Command::Read { from: ReadFrom::Primary, .. } => ("read", vec![("from", Value::Word("primary"))]),
             Command::Read { .. } => ("read", vec![]),
             Command::AddService { instances, .. } => {
@@ -95,7 +98,7 @@ fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
         if let Command::WithOptions { options, .. } = timed.command {
             fields.extend(options.values());
         }
-        add(format!("at[{number}].{name}"), fields);
+        all.extend(in_table(format!("at[{number}].{name}"), fields));
     }
     all
 }
@@ -104,8 +107,6 @@ fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
 mod tests {
     use replicarium_engine::replication::primary_replica::SettingRemedy;
     use replicarium_engine::replication::{ControlRemedy, PolicyRemedy};
-
-    use replicarium_scenario::TimedCommand;
 
     use super::*;
 
@@ -139,7 +140,7 @@ write = { file = "b", text = "x", copies = 1 }
 "#;
 
     /// One change of each kind.
-    fn every_kind() -> Vec<RemedyChange> {
+    fn every_kind(file: &str) -> Vec<RemedyChange> {
         let own = |remedy| RemedyChange::Rule(PolicyRemedy::PrimaryReplica(remedy));
         let control = |remedy| RemedyChange::Rule(PolicyRemedy::Control(remedy));
         vec![
@@ -155,8 +156,8 @@ write = { file = "b", text = "x", copies = 1 }
             own(SettingRemedy::AckApplied),
             own(SettingRemedy::MinInSync { servers: 2 }),
             RemedyChange::ReadFromPrimary,
-            RemedyChange::Copies { copies: 2 },
-            RemedyChange::Copies { copies: 3 },
+            RemedyChange::Copies { files: vec![file.to_owned()], copies: 2 },
+            RemedyChange::Copies { files: vec![file.to_owned()], copies: 3 },
             RemedyChange::ThreeCoordinators,
             RemedyChange::OneMoreServer,
             RemedyChange::DefaultTimeouts,
@@ -168,14 +169,14 @@ write = { file = "b", text = "x", copies = 1 }
     }
 
     /// The scenario as a search for a remedy changes it.
-    fn tried(before: &Scenario, change: RemedyChange, file: &str) -> Scenario {
+    fn tried(before: &Scenario, change: &RemedyChange) -> Scenario {
         let mut tried = before.clone();
         let planned = before.plan.iter().filter_map(|timed| {
-            let command = change.translate(timed.command.clone(), file, before)?;
-            Some(TimedCommand { at: timed.at, command })
+            let command = change.translate(timed.command.clone())?;
+            Some(replicarium_scenario::TimedCommand { at: timed.at, command })
         });
         tried.plan = planned.collect();
-        change.apply(&mut tried, file);
+        change.apply(&mut tried);
         tried
     }
 
@@ -183,15 +184,14 @@ write = { file = "b", text = "x", copies = 1 }
     fn every_kind_of_change_can_be_expressed_as_overrides() {
         for text in [TEXT.to_owned(), TEXT.replace("[policy]", "[cluster]\nservers = 4\n[policy]")] {
             let before = scenario(&text);
-            for (change, file) in every_kind().into_iter().flat_map(|change| [(change, "a"), (change, "b")]) {
-                let tried = tried(&before, change, file);
+            for change in ["a", "b"].into_iter().flat_map(every_kind) {
+                let tried = tried(&before, &change);
                 assert_ne!(
                     (&tried.settings, &tried.files, &tried.plan),
                     (&before.settings, &before.files, &before.plan)
                 );
-                let settings = settings_for(&[change], &before, &tried);
-                assert!(!settings.is_empty(), "{change:?} of {file}");
-                assert!(is_tried(&before, &settings, &tried), "{change:?} of {file}");
+                let settings = overrides_between(&before, &tried, std::slice::from_ref(&change));
+                assert!(settings.is_some_and(|settings| !settings.is_empty()), "{change:?}");
             }
         }
     }
@@ -201,7 +201,7 @@ write = { file = "b", text = "x", copies = 1 }
         let mut before = scenario(TEXT);
         before.settings.policy.primary_replica.window = 7;
         let fencing = RemedyChange::Rule(PolicyRemedy::PrimaryReplica(SettingRemedy::Fencing));
-        let tried = tried(&before, fencing, "a");
-        assert_eq!(settings_for(&[fencing], &before, &tried), []);
+        let tried = tried(&before, &fencing);
+        assert_eq!(overrides_between(&before, &tried, &[fencing]), None);
     }
 }

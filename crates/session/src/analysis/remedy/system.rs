@@ -13,7 +13,8 @@ use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_systems::{Configuration, Safeguard};
 
-use super::change::{RemedyChange, by_cost};
+use super::candidates::by_cost;
+use super::change::{BackupChange, RemedyChange};
 use crate::analysis::trouble::Trouble;
 
 /// The maximum number of safeguards in one remedy.
@@ -32,9 +33,9 @@ pub(super) fn sets(
     // More copies help only with the settings that make writes wait for them, which the safeguards combine.
     let alternatives = alternatives.filter(|one| !(one.adds_copies() && trouble.is_loss())).map(RemedyChange::System);
     let (weaker, others): (Vec<_>, Vec<_>) =
-        alternatives.filter(|change| change.can_help(trouble, incidents)).partition(|change| change.weakens());
+        alternatives.filter(|change| change.can_help(trouble, incidents)).partition(RemedyChange::weakens);
     let mut own = safeguards(scenario, configuration, incidents);
-    if RemedyChange::ArchiveLog.can_help(trouble, incidents) {
+    if RemedyChange::Backup(BackupChange::ArchiveLog).can_help(trouble, incidents) {
         own.extend(configuration.most_frequent_archive().map(|archive| vec![RemedyChange::System(archive)]));
     }
     own.extend(others.into_iter().chain(weaker).map(|change| vec![change]));
@@ -50,7 +51,7 @@ pub(super) fn sets(
     let named = scenario.named_settings();
     usual.retain(|change| match change {
         RemedyChange::Copies { .. } | RemedyChange::OneMoreServer | RemedyChange::ThreeCoordinators
-            if !is_possible(scenario, *change) =>
+            if !is_possible(scenario, change) =>
         {
             false
         }
@@ -63,8 +64,8 @@ pub(super) fn sets(
 }
 
 /// A real system has its own settings for copies and servers, and may have no coordinator.
-fn is_possible(scenario: &Scenario, change: RemedyChange) -> bool {
-    change == RemedyChange::ThreeCoordinators && scenario.names().stand_in().is_none()
+fn is_possible(scenario: &Scenario, change: &RemedyChange) -> bool {
+    *change == RemedyChange::ThreeCoordinators && scenario.names().stand_in().is_none()
 }
 
 /// Whether a scenario's key sets a rule of the simulator, or a part of it.
@@ -103,7 +104,7 @@ fn safeguards(scenario: &Scenario, configuration: &Configuration, incidents: &[E
 /// The scenario with the safeguards among the changes; none if there are none, or they conflict.
 pub(super) fn changed(scenario: &Scenario, changes: &[RemedyChange]) -> Option<Scenario> {
     let mut all = scenario.overrides.clone();
-    let settings = changes.iter().filter_map(|change| change.safeguard()).flat_map(Safeguard::settings);
+    let settings = changes.iter().filter_map(RemedyChange::safeguard).flat_map(Safeguard::settings);
     all.extend(settings.map(|(name, value)| Override { key: format!("system.{name}"), value }));
     if all.len() == scenario.overrides.len() {
         return None;
@@ -111,10 +112,4 @@ pub(super) fn changed(scenario: &Scenario, changes: &[RemedyChange]) -> Option<S
     let Scenario { settings, backups, system, presentation, overrides, .. } =
         Scenario::parse_with(&scenario.file_name(), &scenario.source, &all).ok()?;
     Some(Scenario { settings, backups, system, presentation, overrides, ..scenario.clone() })
-}
-
-/// A warning in parentheses, if the changes include a rule that the scenario's system may not have.
-pub(super) fn caveat(scenario: &Scenario, changes: &[RemedyChange]) -> Option<String> {
-    changes.iter().find(|change| matches!(change, RemedyChange::Rule(_) | RemedyChange::Setting(_)))?;
-    Some(format!(" (a setting of the simulator, which {} may not have)", scenario.system()?.system().title()))
 }

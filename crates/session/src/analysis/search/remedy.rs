@@ -15,10 +15,10 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::counted;
-use replicarium_engine::sim::{EventId, Span};
-use replicarium_engine::text::listed;
-use replicarium_engine::world::{Command, Placement};
+use replicarium_engine::sim::{EventId, ServerId, Span};
+use replicarium_engine::world::Placement;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
 use super::coverage::Coverage;
@@ -33,8 +33,8 @@ use super::trial::ScheduleRun;
 use crate::analysis::Progress;
 use crate::analysis::adjustable::wanted_copies;
 use crate::analysis::remedy::{
-    Design, FileCopies, Goal, RemedyChange, RunningCluster, RunningTest, Selection, Verdict, helpful,
-    with_one_more_server,
+    Design, FileCopies, Fix, Goal, RemedyChange, Requirements, RunningCluster, RunningTest, Selection, Verdict,
+    helpful, with_one_more_server,
 };
 use crate::session::{Opening, Session};
 
@@ -51,56 +51,14 @@ const ONLY_HELPS: &str = " This only helps: with more faults, the search still f
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SearchRemedy {
-    /// Up to three changes, or up to four of a real database.
-    pub changes: Vec<RemedyChange>,
+    /// What to change.
+    pub fix: Fix,
     /// The overrides that make the changes; empty if overrides alone can't.
     pub settings: Vec<Override>,
     /// What to change, and what it costs.
     pub advice: String,
     /// What the search tried with the change.
     pub coverage: Coverage,
-    instruction: String,
-    commands: Vec<Command>,
-    design: Design,
-}
-
-impl SearchRemedy {
-    /// What to change, without the cost. For a running cluster it is a clause, and otherwise a sentence.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn instruction(&self) -> &str {
-        &self.instruction
-    }
-
-    /// The commands that make the changes in a [running cluster](RemedySearch::in_running_cluster).
-    #[doc(hidden)]
-    #[must_use]
-    pub fn commands(&self) -> &[Command] {
-        &self.commands
-    }
-
-    /// The overrides that make the changes in a run whose commands go through [`Self::translate`]. None if none do.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn settings_with_translation(&self) -> Option<Vec<Override>> {
-        let settings = self.design.overrides_without_plan(&self.changes);
-        let needs_none = matches!(self.changes[..], [RemedyChange::Copies { .. }]);
-        (needs_none || !settings.is_empty()).then_some(settings)
-    }
-
-    /// A scenario with the changes, also in its plan. None if no overrides of its text make them.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn applied_to(&self, scenario: &Scenario) -> Option<Scenario> {
-        self.design.applied_to(scenario, &self.changes)
-    }
-
-    /// The equivalent commands in a run with the changes. Some may be dropped.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn translate(&self, commands: &[TimedCommand]) -> Vec<TimedCommand> {
-        self.design.translate(&self.changes, commands)
-    }
 }
 
 enum RemedyStage {
@@ -125,6 +83,9 @@ enum Cause {
 pub struct RemedySearch {
     /// The run up to the origin.
     design: Design,
+    requirements: Requirements,
+    /// The servers that have the file at the origin.
+    holders: Vec<ServerId>,
     until: Span,
     settings: SearchSettings,
     cause: Cause,
@@ -160,17 +121,18 @@ impl RemedySearch {
         settings.file = Some(file.clone());
         settings.schedules =
             settings.schedules.min(shrinker.number.saturating_mul(MARGIN).clamp(SCHEDULES_MINIMUM, SCHEDULES_LIMIT));
-        let mut copies = FileCopies::new(&past, past.plan.iter().map(|timed| &timed.command), file);
+        let design = Design::new(&origin.session, past, Vec::new(), &found.failed_target(origin).name);
+        let mut copies = FileCopies::new(&design);
         if let Some(wanted) = target.file.and_then(|file| wanted_copies(&origin.session.world, file)) {
             copies.set(wanted);
         }
         let since = found.session.events().last_id().unwrap_or(EventId(0));
-        let mut sets = helpful(&found.session, &found.failed_target(origin).name, trouble, copies, since);
+        let mut sets = helpful(&design, &found.session, trouble, copies, since);
         // A real database has its own safeguards for this.
-        if explorer.is_opening && past.system().is_none() {
+        if explorer.is_opening && design.scenario.system().is_none() {
             sets.extend(with_one_more_server(&found.session, file, copies, since));
         }
-        sets.sort_by_key(|changes| changes.iter().any(|change| change.is_speculative()));
+        sets.sort_by_key(|changes| changes.iter().any(RemedyChange::is_speculative));
         let mut selection = Selection::new(sets);
         // All single faults are tried again. A rarer failure may stay hidden just because the timing has shifted.
         let Counts { faultless, singles, .. } = explorer.space.before(u64::MAX);
@@ -179,7 +141,9 @@ impl RemedySearch {
             selection.drop_speculative();
         }
         Some(Self {
-            design: Design::new(&origin.session, past, file),
+            requirements: Requirements::new(&design, &origin.session.world),
+            holders: holders(&origin.session, &design.file),
+            design,
             until: origin.session.now().since(origin.session.start()),
             cause: Cause::Schedule(Schedule { target: 0, ..shrinker.original.clone() }),
             needed_faults: found.faults,
@@ -224,8 +188,11 @@ impl RemedySearch {
 
     fn against_attack(cluster: RunningCluster, file: String, settings: SearchSettings) -> Self {
         let session = &cluster.session;
+        let design = Design::new(session, Arc::clone(session.scenario()), Vec::new(), &file);
         Self {
-            design: Design::new(session, Arc::clone(session.scenario()), &file),
+            requirements: Requirements::new(&design, &session.world),
+            holders: Vec::new(),
+            design,
             until: session.now().since(session.start()),
             needed_faults: settings.faults,
             settings: SearchSettings { file: Some(file), ..settings },
@@ -239,7 +206,7 @@ impl RemedySearch {
     }
 
     /// Where other files are on every server, a file that needs more copies joins them. Fewer copies would be
-    /// cheaper, but could move it off the server that it was on.
+    /// cheaper, but a story draws only one group.
     #[must_use]
     pub fn keeping_one_group(mut self) -> Self {
         let Scenario { files, settings, .. } = &*self.design.scenario;
@@ -322,13 +289,15 @@ impl RemedySearch {
                     return Some(ControlFlow::Break(Verdict::Fails));
                 }
                 match &self.cause {
-                    Cause::Attack(cluster) => RemedyStage::Attacking(Box::new(RunningTest::new(cluster, changes)?)),
+                    Cause::Attack(cluster) => {
+                        RemedyStage::Attacking(Box::new(RunningTest::new(cluster, &self.fix(changes))?))
+                    }
                     Cause::Schedule(_) => RemedyStage::Opening(Box::new(self.opening(changes))),
                 }
             }
             RemedyStage::Attacking(test) => return self.attack(changes, test),
             RemedyStage::Opening(mut opening) => match opening.go_on(|| false).ok()? {
-                Some(opened) => self.begin(opened.session)?,
+                Some(opened) => self.begin(changes, opened.session)?,
                 None => RemedyStage::Opening(opening),
             },
             RemedyStage::Repeating(explorer, mut trial, has_served) => {
@@ -347,7 +316,10 @@ impl RemedySearch {
                 Explored::Open => RemedyStage::Exploring(explorer),
                 Explored::Failed(trial) => self.after_failure(&trial)?,
                 Explored::Exhausted => {
-                    let remedy = self.confirmed(changes, &explorer)?;
+                    let remedy = self.confirmed(
+                        changes,
+                        Coverage { faults: explorer.most_faults, ..Coverage::new(&explorer, explorer.schedules) },
+                    );
                     return Some(ControlFlow::Break(if self.has_fewer_faults {
                         Verdict::Helps(remedy)
                     } else {
@@ -358,9 +330,16 @@ impl RemedySearch {
         }))
     }
 
+    fn fix(&self, changes: &[RemedyChange]) -> Fix {
+        match self.cause {
+            Cause::Schedule(_) => self.design.fix_from_start(changes),
+            Cause::Attack(_) => self.design.fix(changes.to_vec()),
+        }
+    }
+
     /// The run with the changes, up to the moment from which it is searched.
     fn opening(&self, changes: &[RemedyChange]) -> Opening {
-        let changed = Arc::new(self.design.changed(changes));
+        let changed = Arc::new(self.fix(changes).changed(&self.design.scenario));
         Opening::like_until(&changed, changed.seed, Vec::new(), self.until)
     }
 
@@ -371,51 +350,28 @@ impl RemedySearch {
         mut test: Box<RunningTest>,
     ) -> Option<ControlFlow<Verdict<SearchRemedy>, RemedyStage>> {
         let Cause::Attack(cluster) = &self.cause else { return None };
-        let ControlFlow::Break(survivor) = test.step(cluster) else {
+        let ControlFlow::Break(survivor) = test.step(cluster, &self.requirements) else {
             return Some(ControlFlow::Continue(RemedyStage::Attacking(test)));
         };
         let survivor = survivor?;
         if let Goal::Calls(service) = &cluster.goal {
-            let reconfiguration = cluster.reconfiguration(changes)?;
-            return Some(ControlFlow::Break(Verdict::Works(SearchRemedy {
-                changes: changes.to_vec(),
-                design: self.design.clone(),
-                settings: Vec::new(),
-                advice: format!("The fix is to {}.", listed(&reconfiguration.clauses)),
-                instruction: listed(&reconfiguration.clauses),
-                commands: reconfiguration.commands,
-                coverage: Coverage {
-                    goals: self.settings.goals.clone(),
-                    files: vec![service.clone()],
-                    ..Coverage::default()
-                },
-            })));
+            let coverage =
+                Coverage { goals: self.settings.goals.clone(), files: vec![service.clone()], ..Coverage::default() };
+            return Some(ControlFlow::Break(Verdict::Works(self.confirmed(changes, coverage))));
         }
         let until = survivor.now().since(survivor.start());
         let opening = Opening::like_until(&script::past_scenario(&survivor).ok()?, survivor.seed(), Vec::new(), until);
         Some(ControlFlow::Continue(RemedyStage::Opening(Box::new(opening))))
     }
 
-    fn confirmed(&self, changes: &[RemedyChange], explorer: &Explorer) -> Option<SearchRemedy> {
-        let session = &explorer.origin.session;
-        let limit = if self.has_fewer_faults { ONLY_HELPS } else { "" };
-        let mut remedy = SearchRemedy {
-            changes: changes.to_vec(),
-            design: self.design.clone(),
-            settings: Vec::new(),
-            advice: session.named(self.design.advice(changes, session)) + limit,
-            instruction: session.named(self.design.instruction(changes, session)),
-            commands: Vec::new(),
-            coverage: Coverage { faults: explorer.most_faults, ..Coverage::new(explorer, explorer.schedules) },
-        };
-        if let Cause::Attack(cluster) = &self.cause {
-            let reconfiguration = cluster.reconfiguration(changes)?;
-            remedy.instruction = listed(&reconfiguration.clauses);
-            remedy.commands = reconfiguration.commands;
-        } else if self.design.changed(changes).plan == self.design.scenario.plan {
-            remedy.settings = self.design.overrides(changes);
-        }
-        Some(remedy)
+    fn confirmed(&self, changes: &[RemedyChange], coverage: Coverage) -> SearchRemedy {
+        let fix = self.fix(changes);
+        let scenario = &self.design.scenario;
+        // The plan has the user's commands, which no override of their scenario reaches.
+        let is_in_settings = matches!(self.cause, Cause::Schedule(_)) && fix.translate(&scenario.plan) == scenario.plan;
+        let settings = if is_in_settings { fix.overrides(scenario).unwrap_or_default() } else { Vec::new() };
+        let advice = fix.advice(None) + if self.has_fewer_faults { ONLY_HELPS } else { "" };
+        SearchRemedy { fix, settings, advice, coverage }
     }
 
     /// A change that doesn't withstand all the faults may still withstand as many as the failure took.
@@ -428,7 +384,16 @@ impl RemedySearch {
         is_open.then_some(RemedyStage::Next)
     }
 
-    fn begin(&self, session: Session) -> Option<RemedyStage> {
+    fn begin(&self, changes: &[RemedyChange], session: Session) -> Option<RemedyStage> {
+        if matches!(self.cause, Cause::Schedule(_)) {
+            // The failure that was found would miss a file that has moved.
+            let places_matter = self.design.service.is_none() || self.fix(changes).copies(&self.design.file).is_some();
+            let now = holders(&session, &self.design.file);
+            let has_moved = places_matter && self.holders.iter().any(|server| !now.contains(server));
+            if has_moved || !self.requirements.are_met(&session.world) {
+                return None;
+            }
+        }
         let faults = if self.has_fewer_faults { self.needed_faults } else { self.settings.faults };
         let settings = SearchSettings { faults, ..self.settings.clone() };
         let mut origin = Origin::new(session, &settings, &[]).ok().filter(|origin| !origin.goals.is_empty())?;
@@ -445,4 +410,11 @@ impl RemedySearch {
         }
         Some(RemedyStage::Repeating(Box::new(explorer), trial, false))
     }
+}
+
+/// The running servers on which a file belongs.
+fn holders(session: &Session, name: &str) -> Vec<ServerId> {
+    let file = session.world.files().find(|file| session.file_name(*file) == name);
+    let copies = file.map_or_default(|file| session.world.ledger_row(file).copies);
+    copies.into_iter().map(|(server, _)| server).filter(|server| session.world.is_up(*server)).collect()
 }

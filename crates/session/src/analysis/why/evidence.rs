@@ -10,6 +10,7 @@ use super::Trouble;
 use super::symptom::Symptom;
 use super::troubles::row_of;
 use super::troubles::service::failed_calls;
+use crate::analysis::remedy::serving;
 use crate::session::{Session, Subject};
 
 /// What the same run looks like with a change.
@@ -84,7 +85,7 @@ impl Goal {
     /// Describes the file in a changed run, if the problem is gone. `is_lasting` is false if it comes back later.
     pub(super) fn saved(&self, session: &Session, is_lasting: bool, before: Told) -> Option<String> {
         if let Some(service) = session.world.describe_service(&self.file) {
-            return self.symptom.is_served(session, &service).then(|| served(session, &service));
+            return self.symptom.is_served(session, &service).then(|| served(session, &service))?;
         }
         let row = row_of(&session.world, &self.file);
         if self.trouble() == Trouble::Lost && row.as_ref().is_none_or(|row| row.acknowledged.is_none()) {
@@ -115,7 +116,7 @@ impl Goal {
     pub(super) fn recurs(&self, session: &Session, is_lasting: bool) -> bool {
         let world = &session.world;
         if let Some(service) = world.describe_service(&self.file) {
-            return !self.symptom.is_served(session, &service);
+            return !self.symptom.is_served(session, &service) || serving(world, &service.name).is_none();
         }
         match row_of(world, &self.file) {
             Some(row) if row.acknowledged.is_some() => !(is_lasting && self.is_met(session, &row)),
@@ -130,14 +131,16 @@ impl Goal {
     }
 }
 
-fn served(session: &Session, service: &ServiceDescription) -> String {
+fn served(session: &Session, service: &ServiceDescription) -> Option<String> {
     let failed = match failed_calls(session, service.id).count() {
         0 => "no call fails".to_owned(),
         1 => "one call still fails".to_owned(),
         count => format!("{count} calls still fail"),
     };
-    let state = session.world.service_row(&service.name).map_or_default(|row| row.reason);
-    format!("With this change, {failed}. {state}")
+    let recovered = serving(&session.world, &service.name)?;
+    let state = recovered.service_row(&service.name)?.reason;
+    let later = if recovered.now() > session.now() { " so far, and the service then recovers by itself" } else { "" };
+    Some(format!("With this change, {failed}{later}. {state}"))
 }
 
 fn state(row: &LedgerRow) -> &'static str {

@@ -1,18 +1,21 @@
 //! Why something went wrong, by one method for every trouble and every protocol.
 //!
 //! The `symptom` says which of the `troubles` it is, in a form that can be looked for in another run. The `mechanism` is what the
-//! events and the servers' own accounts show. The `causes` are a minimal set of faults that produces the symptom in a
-//! rerun, and the `remedies` are changes of settings that prevent it, also when the failure is varied.
+//! events and the servers' own accounts show. The `causes` are the commands that the symptom depends on, which
+//! `omissions` finds by leaving them out of reruns. The `remedies` are changes of settings that prevent it, also when the failure is varied.
 
 mod attribution;
 mod builder;
 mod causes;
 mod changed_run;
 mod evidence;
+mod health;
 mod longer_run;
 mod marks;
 mod mechanism;
 mod minimal;
+mod omissions;
+mod outcome_search;
 mod remedies;
 mod rerun;
 mod symptom;
@@ -33,7 +36,9 @@ pub use self::attribution::Causes;
 pub use self::causes::CauseSearch;
 pub use self::evidence::{Evidence, Told};
 pub use self::marks::Loss;
-pub use self::remedies::{RemediedRun, Remedies, RemediesFound, Remedy};
+pub use self::omissions::Cause;
+pub use self::outcome_search::OutcomeSearch;
+pub use self::remedies::{Remedies, RemediesFound, Remedy};
 use self::symptom::Symptom;
 use super::trouble::Trouble;
 use crate::session::{EVENTS_LIMIT, Session};
@@ -61,9 +66,11 @@ pub struct Explanation {
     pub trouble: Trouble,
     /// The events that led to it, in the order in which they happened.
     pub steps: Vec<Step>,
-    /// A summary of the explanation.
+    /// What went wrong and how, usually in one sentence. It has no advice.
+    pub headline: String,
+    /// The same with its details.
     pub summary: String,
-    /// Which faults caused it; none until the search for them has ended.
+    /// Which faults and actions caused it; none until the search for them has ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub causes: Option<Causes>,
 }
@@ -84,9 +91,10 @@ pub enum WhyError {
 
 impl Session {
     /// Explains the worst current problem of a file. Of its operations, only the last counts. For a service, it explains
-    /// why that is down or overloaded, or else its last failed call, its last stale answer, or a slow call.
+    /// why that is down or overloaded, or else its last failed call, its last stale answer, or a slow call. A loss of
+    /// the service's file comes before these three.
     ///
-    /// It repeats the run with fewer faults to find the causes, up to a limit. [`CauseSearch`] does the same
+    /// It repeats the run with commands left out to find the causes, up to a limit. [`CauseSearch`] does the same
     /// incrementally.
     ///
     /// # Errors
@@ -105,26 +113,31 @@ impl Session {
     }
 
     /// The explanation as far as the events show it, without repeating the run.
-    pub(crate) fn explain_from_events(&self, file: &str) -> Result<Explanation, WhyError> {
-        Ok(self.explain_symptom(file, &Symptom::for_file(self, file)?))
+    ///
+    /// # Errors
+    /// If there is no such file, or nothing is wrong with it.
+    pub fn explain_from_events(&self, file: &str) -> Result<Explanation, WhyError> {
+        let name = symptom::subject(self, file);
+        Ok(self.explain_symptom(name, &Symptom::for_file(self, name)?))
     }
 
     /// Explains an operation from the events alone.
-    pub(crate) fn explain_operation_from_events(
-        &self,
-        file: &str,
-        operation: OperationId,
-    ) -> Result<Explanation, WhyError> {
+    ///
+    /// # Errors
+    /// If there is no such operation, or it succeeded or is still pending.
+    pub fn explain_operation_from_events(&self, file: &str, operation: OperationId) -> Result<Explanation, WhyError> {
         Ok(self.explain_symptom(file, &Symptom::for_operation(self, operation)?))
     }
 
     /// Explains a history that is not linearizable from the events alone.
-    pub(crate) fn explain_anomaly_from_events(&self, file: &str) -> Explanation {
+    #[must_use]
+    pub fn explain_anomaly_from_events(&self, file: &str) -> Explanation {
         self.explain_symptom(file, &Symptom::Anomaly(troubles::anomaly::Anomaly::default()))
     }
 
     /// Explains why sites differ from the events alone.
-    pub(crate) fn explain_divergence_from_events(&self, file: &str) -> Explanation {
+    #[must_use]
+    pub fn explain_divergence_from_events(&self, file: &str) -> Explanation {
         self.explain_symptom(file, &Symptom::Divergence)
     }
 

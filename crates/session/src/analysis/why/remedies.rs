@@ -20,15 +20,15 @@ use crate::analysis::Progress;
 use crate::analysis::adjustable::holders_before;
 use crate::analysis::experiment::settling::settling_time;
 use crate::analysis::experiment::{self, LossSearch, Onsets};
-use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful};
+use crate::analysis::remedy::{Design, FileCopies, Fix, Requirements, Selection, Verdict, helpful};
 use crate::session::patience::client_timeout_limit;
 use crate::session::{Opening, Session, Waits};
 
 /// A change that would have saved the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remedy {
-    /// One change or two, or up to four of a real database.
-    pub changes: Vec<RemedyChange>,
+    /// What to change.
+    pub fix: Fix,
     /// The overrides that make the changes; empty if overrides alone can't.
     pub settings: Vec<Override>,
     /// Two sentences: what to change, and what that costs, including any acks or answers that clients lose.
@@ -57,19 +57,10 @@ pub struct RemediesFound {
     pub sentence: String,
 }
 
-/// What it takes to repeat the original run with a remedy.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RemediedRun {
-    /// The changed design.
-    pub scenario: Arc<Scenario>,
-    /// The user's commands as the remedy changes them. Times count from the start.
-    pub commands: Vec<TimedCommand>,
-}
-
 /// A set of changes that is being tested.
 #[derive(Clone, Debug)]
 struct Candidate {
-    changes: Vec<RemedyChange>,
+    fix: Fix,
     /// The scenario with the changes.
     tried: Arc<Scenario>,
     /// None until the changes have saved the file in the original run.
@@ -103,9 +94,8 @@ pub struct Remedies {
     design: Design,
     names: Names,
     seed: u64,
-    /// The user's commands so far. Times count from the start, since a changed run may need longer for its opening.
-    commands: Vec<TimedCommand>,
-    /// The waits between `commands`.
+    requirements: Requirements,
+    /// The waits between the user's commands.
     waits: Waits,
     /// The waits between the commands of `failure`, which include the planned ones.
     failure_waits: Waits,
@@ -132,17 +122,14 @@ impl Remedies {
     /// # Errors
     /// If there is no such file, or nothing is wrong with it.
     pub fn new(session: &Session, file: &str) -> Result<Self, WhyError> {
-        let subject = file;
+        let subject = super::symptom::subject(session, file);
         let symptom = Symptom::for_file(session, subject)?;
-        let design = Design::new(session, Arc::clone(session.scenario()), subject);
+        let design = Design::new(session, Arc::clone(session.scenario()), session.commands_since_entry(), subject);
         // The faults are aimed at the copies of a service's file.
         let file = design.file.as_str();
         let explanation = Explanation { file: file.to_owned(), ..session.explain_symptom(subject, &symptom) };
         let trouble = explanation.trouble;
-        let scenario = Arc::clone(session.scenario());
-        let commands = session.commands_since_entry();
-        let planned = scenario.plan.iter().map(|timed| &timed.command);
-        let mut copies = FileCopies::new(&scenario, commands.iter().map(|timed| &timed.command).chain(planned), file);
+        let mut copies = FileCopies::new(&design);
         if let Some(holders) = holders_before(session, file, onset(session, &explanation)) {
             copies.now = u8::try_from(holders.len()).ok();
         }
@@ -151,7 +138,7 @@ impl Remedies {
         let settling = settling_time(&session.world);
         let patience = settling + client_timeout_limit(&session.world);
         Ok(Self {
-            waits: Waits::new(session, &commands, patience),
+            waits: Waits::new(session, &design.commands, patience),
             failure_waits: Waits::new(session, &failure.commands, patience),
             names: session.names(),
             seed: session.seed(),
@@ -159,8 +146,8 @@ impl Remedies {
             goal: Goal { file: subject.to_owned(), symptom, settling },
             failure,
             responses: Told::new(session, file),
-            commands,
-            selection: Selection::new(helpful(session, subject, trouble, copies, since)),
+            requirements: Requirements::new(&design, &session.world),
+            selection: Selection::new(helpful(&design, session, trouble, copies, since)),
             design,
             current: None,
             runs: 0,
@@ -187,8 +174,9 @@ impl Remedies {
         if self.events_left == 0 {
             return None;
         }
-        let changes = self.selection.current()?.to_vec();
-        let (mut candidate, mut work) = self.current.take().unwrap_or_else(|| self.begin(changes));
+        let changes = self.selection.current()?;
+        let (mut candidate, mut work) =
+            self.current.take().unwrap_or_else(|| self.begin(self.design.fix_from_start(changes)));
         loop {
             work = match work {
                 Work::Run(ChangedRun::Ended(outcome)) => {
@@ -255,8 +243,7 @@ impl Remedies {
         }
         // A client that could not reach the file is not helped by fewer acknowledgements. And any setting that happens
         // to block a write keeps every copy up to date.
-        let is_accident = matches!(self.goal.symptom, Symptom::Copy(..))
-            && candidate.changes.iter().any(|change| change.is_speculative());
+        let is_accident = matches!(self.goal.symptom, Symptom::Copy(..)) && candidate.fix.is_speculative();
         let may_withhold =
             self.selection.fallback.is_none() && !self.goal.trouble().is_about_availability() && !is_accident;
         candidate.confirming.as_ref().is_some_and(|confirming| may_withhold || !confirming.remedy.withholds)
@@ -264,7 +251,7 @@ impl Remedies {
 
     /// The remedy and the variations to test it in, if the changes saved the file in the original run.
     fn propose(&self, candidate: &Candidate, outcome: &Outcome) -> Option<Confirming> {
-        let changes = &candidate.changes;
+        let fix = &candidate.fix;
         // The faults would hit another share of a smaller cluster, or servers that it lacks.
         if candidate.tried.settings.servers.len() < self.design.scenario.settings.servers.len() {
             return None;
@@ -273,22 +260,22 @@ impl Remedies {
         let sentence = outcome.session.named(self.goal.saved(&outcome.session, outcome.is_lasting, self.responses)?);
         let with = Told::new(&outcome.session, &self.design.file);
         let commands_skipped =
-            outcome.skipped + self.commands.len() - self.design.translate(changes, &self.commands).len();
+            outcome.skipped + self.design.commands.len() - fix.translate(&self.design.commands).len();
         let cost = Told::cost(self.responses, with);
-        let layout = self.failure.layout(changes, &outcome.session, &self.design.file);
-        if self.failure.is_dodged(changes, &layout) {
+        let layout = self.failure.layout(fix, &outcome.session, &self.design.file);
+        if layout.evades_faults || !self.requirements.are_met(&outcome.session.world) {
             return None;
         }
         let remedy = Remedy {
-            changes: changes.clone(),
-            settings: self.settings(changes),
+            fix: fix.clone(),
+            settings: self.settings(fix).unwrap_or_default(),
             withholds: cost.is_some(),
-            sentence: self.design.advice_with_cost(changes, &outcome.session, cost.as_deref()),
+            sentence: fix.advice(cost.as_deref()),
             evidence: Evidence { sentence, before: self.responses, with, commands_skipped },
             confirmation: outcome.session.named(self.failure.confirmation(&layout)),
         };
         let mut variations = self.failure.variations(&layout);
-        if self.is_reproducible.is_none() && changes.iter().any(|change| change.is_speculative()) {
+        if self.is_reproducible.is_none() && fix.is_speculative() {
             variations.splice(0..0, self.failure.controls(&layout));
         }
         variations.reverse();
@@ -320,7 +307,7 @@ impl Remedies {
         if !remedy.withholds && variation.seed == self.seed && Told::cost(self.responses, responses()).is_some() {
             remedy.withholds = true;
             let cost = "failed requests when the faults also hit the added servers or copies";
-            remedy.sentence = self.design.advice_with_cost(&remedy.changes, &outcome.session, Some(cost));
+            remedy.sentence = remedy.fix.advice(Some(cost));
         }
         true
     }
@@ -329,12 +316,12 @@ impl Remedies {
     fn continue_with(&mut self, candidate: Box<Candidate>) {
         let Some(Confirming { layout, variations, .. }) = &candidate.confirming else { return };
         let variation = variations.last().copied().unwrap_or(self.failure.original());
-        let (changes, scenario) = if variation.has_change {
-            (&candidate.changes[..], &candidate.tried)
+        let plan = self.failure.commands(layout, variation);
+        let (plan, scenario) = if variation.has_change {
+            (candidate.fix.translate(&plan), &candidate.tried)
         } else {
-            (&[][..], &self.design.scenario)
+            (plan, &self.design.scenario)
         };
-        let plan = self.design.translate(changes, &self.failure.commands(layout, variation));
         let opening = |plan, until| Box::new(self.open_variation(scenario, variation.seed, plan, until));
         let work = if variations.is_empty() {
             let is_experiment_due = self.failure.is_loss_to_faults(&plan);
@@ -415,34 +402,20 @@ impl Remedies {
         RemediesFound { remedy, alternative, runs: self.runs, is_complete, sentence: self.names.apply(sentence) }
     }
 
-    /// The original run with a remedy. None if no overrides of the scenario's text make the changes that it needs.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn run_with(&self, remedy: &Remedy) -> Option<RemediedRun> {
-        let original = &self.design.scenario;
-        let scenario = if self.design.changed(&remedy.changes) == **original {
-            Arc::clone(original)
-        } else {
-            Arc::new(self.design.applied_to(original, &remedy.changes)?)
-        };
-        Some(RemediedRun { scenario, commands: self.design.translate(&remedy.changes, &self.commands) })
-    }
-
     /// Restarts the original run with some changes.
-    fn begin(&self, changes: Vec<RemedyChange>) -> (Box<Candidate>, Work) {
-        let tried = Arc::new(self.design.changed(&changes));
-        let commands = self.design.translate(&changes, &self.commands);
-        let opening = Opening::like_until(&tried, self.seed, commands, self.until)
+    fn begin(&self, fix: Fix) -> (Box<Candidate>, Work) {
+        let tried = Arc::new(fix.changed(&self.design.scenario));
+        let opening = Opening::like_until(&tried, self.seed, fix.translate(&self.design.commands), self.until)
             .with_waits(self.waits.clone())
             .for_experiment();
-        (Box::new(Candidate { changes, tried, confirming: None }), Work::Run(ChangedRun::Running(Box::new(opening))))
+        (Box::new(Candidate { fix, tried, confirming: None }), Work::Run(ChangedRun::Running(Box::new(opening))))
     }
 
-    /// The overrides that make the changes; empty if one of the user's commands would have to change too. An override
-    /// takes precedence over a `SetPolicy` command for the same rule.
-    fn settings(&self, changes: &[RemedyChange]) -> Vec<Override> {
-        let mut commands = self.commands.clone();
+    /// None if one of the user's commands would have to change too. An override takes precedence over a `SetPolicy`
+    /// command for the same rule.
+    fn settings(&self, fix: &Fix) -> Option<Vec<Override>> {
+        let mut commands = self.design.commands.clone();
         commands.retain(|timed| !matches!(timed.command, Command::SetPolicy { .. }));
-        if self.design.translate(changes, &commands) == commands { self.design.overrides(changes) } else { Vec::new() }
+        if fix.translate(&commands) == commands { fix.overrides(&self.design.scenario) } else { None }
     }
 }

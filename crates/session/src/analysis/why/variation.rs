@@ -5,7 +5,8 @@
 //! - An added server suffers the faults of the least affected server, other than the one that acknowledged the lost write.
 //!   So it crashes if all servers crash, and a primary that is cut off from all replicas is cut off from it too. The faults
 //!   of a cluster's only server are not copied.
-//! - If the change moves the file or adds copies, the faults are aimed at the servers that hold it afterwards.
+//! - A primary that was cut off from all replicas is cut off from added copies too. A change that moves a copy away from
+//!   the faults is no remedy.
 //! - A node that was cut off from the only coordinator node is cut off from all three.
 //! - If no write of the file is acknowledged with the change, one must be in a run without faults.
 //!
@@ -16,14 +17,13 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::replication::Timing;
 use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId, Span, Time, ZoneId};
-use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
 
 use super::targets::{is_about_links, is_fault, mirror, servers_hit};
 use super::{Explanation, Trouble};
 use crate::analysis::adjustable::{changes_of_copies, holders_before};
-use crate::analysis::remedy::RemedyChange;
+use crate::analysis::remedy::{Fix, RemedyChange};
 use crate::session::{Session, Subject};
 
 /// One entry for each further seed: how much later the commands come that followed the lost acknowledgement, or else
@@ -33,8 +33,6 @@ const DELAYS_MS: [u64; 7] = [0, 250, 0, 5, 0, 20, 80];
 /// A run with more events than this is repeated under fewer seeds.
 const LONG_RUN_EVENTS: usize = 250_000;
 const LONG_RUN_SEEDS: usize = 2;
-/// In how many ways the faults are aimed at the servers that hold the file.
-const ROTATIONS_LIMIT: usize = 3;
 /// How many of a file's first events are read to find the servers that hold it.
 const PLACEMENT_EVENTS: usize = 500;
 /// A failure with more commands than this, or a longer one, is not tried at other moments.
@@ -61,7 +59,6 @@ pub(super) struct Variation {
     pub(super) has_change: bool,
     /// The server that was elected in this run, once that is known. It gets the faults of the original leader.
     pub(super) leader: Option<ServerId>,
-    rotation: usize,
 }
 
 /// The failure of the original run.
@@ -96,8 +93,10 @@ pub(super) struct Layout {
     adds_server: bool,
     adds_coordinators: bool,
     zones: Vec<ZoneId>,
-    /// The servers that hold the file with the change. Empty if the change can't move it.
-    holders: Vec<ServerId>,
+    /// The servers that hold the file only with the change.
+    added_holders: Vec<ServerId>,
+    /// Whether a copy has left a server that the faults hit, or where it should have stayed.
+    pub(super) evades_faults: bool,
 }
 
 impl OriginalFailure {
@@ -149,53 +148,39 @@ impl OriginalFailure {
         }
     }
 
-    /// The layout of the cluster in `changed`, which is the original run with these changes.
-    pub(super) fn layout(&self, changes: &[RemedyChange], changed: &Session, file: &str) -> Layout {
+    /// The layout of the cluster in `changed`, which is the original run with this fix.
+    pub(super) fn layout(&self, fix: &Fix, changed: &Session, file: &str) -> Layout {
         let adds_server = changed.scenario().settings.servers.len() > self.zones.len();
-        let copies = changes.iter().find_map(|change| match change {
-            RemedyChange::Copies { copies } => Some(usize::from(*copies)),
-            _ => None,
-        });
-        // Another server on the ring can move a file, too, and any setting can move an adjustable one.
+        let copies = fix.copies(file).map(usize::from);
+        // Another server on the ring can move a file, and any setting can move an adjustable one.
         let may_move = adds_server || holders_before(changed, file, self.onset).is_some();
-        let copies = copies.or(own_count(changed, file)).unwrap_or(if may_move { self.holders.len() } else { 0 });
-        let mut holders = holders(changed, file, copies, self.onset);
-        if holders.len() == self.holders.len() && holders.iter().all(|holder| self.holders.contains(holder)) {
-            holders.clear();
-        }
+        let count = copies.or(own_count(changed, file)).or(may_move.then_some(self.holders.len()));
+        let holders = count.map_or_else(
+            || self.holders.clone(),
+            |count| holders(changed, file, count.max(self.holders.len()), self.onset),
+        );
+        let is_hit = |server: &ServerId| self.hits.get(server).is_some_and(|hits| *hits > 0);
+        let mut left = self.holders.iter().filter(|server| !holders.contains(server));
         Layout {
             adds_server,
-            adds_coordinators: changes.contains(&RemedyChange::ThreeCoordinators),
+            adds_coordinators: fix.changes().contains(&RemedyChange::ThreeCoordinators),
             zones: changed.scenario().settings.servers.clone(),
-            holders,
+            evades_faults: left.any(|server| copies.is_some() || is_hit(server)),
+            added_holders: holders.iter().copied().filter(|server| !self.holders.contains(server)).collect(),
         }
-    }
-
-    /// Whether a change that adds neither copies nor servers has made the commands put the file elsewhere.
-    pub(super) fn is_dodged(&self, changes: &[RemedyChange], layout: &Layout) -> bool {
-        let names_server = |timed: &TimedCommand| matches!(timed.command, Command::SetCopies { server: Some(_), .. });
-        !layout.adds_server
-            && !layout.holders.is_empty()
-            && !changes.iter().any(|change| matches!(change, RemedyChange::Copies { .. }))
-            && self.commands.iter().any(names_server)
     }
 
     /// The runs that a change with this layout has to survive: under the original seed first, then under others.
     pub(super) fn variations(&self, layout: &Layout) -> Vec<Variation> {
-        let rotations =
-            if layout.holders.len() > self.holders.len() { layout.holders.len().min(ROTATIONS_LIMIT) } else { 1 };
         let is_altered =
-            layout.adds_server || layout.adds_coordinators || !layout.holders.is_empty() || self.leader.is_some();
+            layout.adds_server || layout.adds_coordinators || !layout.added_holders.is_empty() || self.leader.is_some();
         let original = self.original();
-        let retargetings = if is_altered { rotations } else { 0 };
-        let retargeted = (0..retargetings).map(|rotation| Variation { rotation, ..original });
-        let reseeded = (1..).zip(DELAYS_MS).zip((0..rotations).cycle()).map(|((offset, delay), rotation)| Variation {
+        let reseeded = (1..).zip(DELAYS_MS).map(|(offset, delay)| Variation {
             seed: self.seed.wrapping_add(offset),
             delay: if self.delayed_from.is_some() { self.timing.stretch(Span::from_millis(delay)) } else { Span::ZERO },
-            rotation,
             ..original
         });
-        retargeted.chain(reseeded.take(self.further_seeds)).collect()
+        is_altered.then_some(original).into_iter().chain(reseeded.take(self.further_seeds)).collect()
     }
 
     /// The runs under other seeds without any change.
@@ -232,13 +217,20 @@ impl OriginalFailure {
                 commands = mirror_links(commands, node(1), node(added));
             }
         }
-        self.aim_at_holders(commands, layout, variation.rotation)
+        if let Some(model) = self.least_hit(self.holders.iter().skip(1).copied()) {
+            for added in &layout.added_holders {
+                commands = mirror_links(commands, model.into(), NodeId::Server(*added));
+            }
+        }
+        commands
     }
 
     /// How long a variation runs before its first fault, if its leader is still unknown.
     pub(super) fn aims_at_leader(&self, layout: &Layout, variation: Variation) -> Option<Span> {
-        let needs_leader =
-            self.leader.is_some() && variation.leader.is_none() && variation.has_faults && layout.holders.is_empty();
+        let needs_leader = self.leader.is_some()
+            && variation.leader.is_none()
+            && variation.has_faults
+            && layout.added_holders.is_empty();
         if needs_leader { self.first_fault.map(|at| at.since(Time::ZERO)) } else { None }
     }
 
@@ -273,20 +265,12 @@ impl OriginalFailure {
 
     /// The original run, with the faults aimed at what a change adds.
     pub(super) fn original(&self) -> Variation {
-        Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, has_change: true, leader: None, rotation: 0 }
+        Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, has_change: true, leader: None }
     }
 
     /// How a change with this layout was tested, as a sentence.
     pub(super) fn confirmation(&self, layout: &Layout) -> String {
         let mut sentences = vec![format!("It also works with {} other seeds.", self.further_seeds)];
-        if !layout.holders.is_empty() {
-            let mut holders = layout.holders.clone();
-            holders.sort_unstable();
-            sentences.push(format!(
-                "The file is then on {}, and the test moved the same number of faults to its new servers.",
-                listed(&holders)
-            ));
-        }
         let is_hit = self.extend_to_added_server(self.commands.clone(), layout) != self.commands;
         if is_hit && let Some(model) = self.model_of_added_server(layout) {
             sentences.push(format!("It still works when the faults on {model} also hit the new server."));
@@ -317,28 +301,6 @@ impl OriginalFailure {
 
     fn least_hit(&self, servers: impl Iterator<Item = ServerId>) -> Option<ServerId> {
         servers.min_by_key(|server| (self.hits.get(server), Reverse(*server)))
-    }
-
-    /// Moves the faults from the servers that held the file to those that hold it with the change.
-    fn aim_at_holders(&self, commands: Vec<TimedCommand>, layout: &Layout, rotation: usize) -> Vec<TimedCommand> {
-        if layout.holders.is_empty() {
-            return commands;
-        }
-        let mut targets = layout.holders.clone();
-        targets.rotate_left(rotation);
-        let moves = || self.holders.iter().copied().zip(targets.iter().copied());
-        let servers = permutation(moves().map(|(from, to)| (NodeId::Server(from), NodeId::Server(to))));
-        let zones =
-            permutation(moves().filter_map(|(from, to)| zone_of(&layout.zones, from).zip(zone_of(&layout.zones, to))));
-        let node = |node| servers.get(&node).copied().unwrap_or(node);
-        let mut commands = moved(commands, &servers, &zones);
-        // A primary that was cut off from all its replicas is cut off from the added ones too.
-        if let Some(model) = self.least_hit(self.holders.iter().skip(1).copied()) {
-            for added in targets.iter().skip(self.holders.len()) {
-                commands = mirror_links(commands, node(model.into()), NodeId::Server(*added));
-            }
-        }
-        commands
     }
 }
 

@@ -29,7 +29,8 @@ use super::{Opening, Run, Session, StoredError};
 /// The maximum number of branches.
 pub const BRANCHES_LIMIT: usize = 100;
 /// The maximum length of a branch name, in characters.
-const NAME_LIMIT_CHARACTERS: usize = 60;
+/// It has room for a fix with several changes.
+const NAME_LIMIT_CHARACTERS: usize = 200;
 
 /// Why an operation on branches failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

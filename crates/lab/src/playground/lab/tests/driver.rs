@@ -77,6 +77,11 @@ impl Lab {
         servers.iter().any(|one| one.id == ServerId(server) && one.status == ServerStatus::Up)
     }
 
+    pub(super) fn branch_name(&self) -> String {
+        let branches = self.runs.branches();
+        branches.family().iter().find(|branch| branch.id == branches.current()).unwrap().name.clone()
+    }
+
     pub(super) fn clock(&self) -> Span {
         self.runs.session().now().since(self.runs.session().start())
     }

@@ -4,6 +4,7 @@ mod compare;
 mod course;
 mod driver;
 mod new_cluster;
+mod random;
 mod runs;
 mod saved_runs;
 mod table;

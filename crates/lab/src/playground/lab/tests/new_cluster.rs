@@ -63,8 +63,8 @@ fn a_fix_applies_although_it_changes_the_users_own_command() {
     while remedies.step().is_some() {}
     let remedy = remedies.finish().remedy.unwrap();
     assert_eq!(remedy.settings, []);
-    let run = remedies.run_with(&remedy).unwrap();
-    lab.send(Act::Restart(RestartAct::WithRemedy { settings: remedy.settings, run }));
+    lab.send(Act::Restart(RestartAct::WithRemedy(Box::new(remedy))));
+    assert_eq!(lab.branch_name(), "Keep 2 copies of a.txt");
     lab.press(PlaybackAct::Seek(lab.runs.session().end()));
     lab.play_for(1_000);
     assert!((1..=3).any(|server| !lab.is_up(server)));

@@ -72,12 +72,12 @@ impl RemedyTrials {
 
     /// None if the changes don't fit together, or would only keep the experiment from showing the failure.
     fn begin(&self, changes: &[RemedyChange]) -> Option<RowSearch> {
-        let configuration = self.original.with_safeguards(changes.iter().filter_map(|change| change.safeguard()))?;
+        let configuration = self.original.with_safeguards(changes.iter().filter_map(RemedyChange::safeguard))?;
         if configuration == self.original {
             return None;
         }
         let deployment = Deployment::new(&configuration).ok()?;
-        let is_speculative = changes.iter().any(|change| change.is_speculative());
+        let is_speculative = changes.iter().any(RemedyChange::is_speculative);
         let is_tested = self.failure.applies_to(&deployment.preset) && deployment.reaction_time() <= HOLD_LIMIT;
         (is_tested || !is_speculative).then(|| RowSearch::new(&Rc::new(deployment), self.failure))
     }

@@ -1,0 +1,90 @@
+//! A remedy is offered only if the trouble is gone afterwards: the file is there, and the visitors get pages.
+
+use replicarium_session::analysis::{BackupChange, RemedyChange};
+
+use super::texts::{lines, run_text};
+use super::{changes, remedy};
+
+#[test]
+fn a_broken_backup_calls_for_a_second_one() {
+    let session = run_text(
+        "until = '9 s'
+        cluster.servers = 1
+        files = [{ name = 'books', text = 'March' }]
+        backups = [{ name = 'cloud', every = '1 s' }]
+        at = [
+          { time = '0.5 s', break_backup = 'cloud' },
+          { time = '1.5 s', write = { file = 'books', text = 'June' } },
+          { time = '5.5 s', kill = 'S1' },
+          { time = '6.5 s', restart = 'S1' },
+          { time = '7.5 s', restore = {} },
+        ]",
+    );
+    let found = remedy(&session, "books").remedy.expect("a second backup has the write");
+    assert_eq!(found.fix.changes(), [RemedyChange::Backup(BackupChange::Second)]);
+    assert_eq!(lines(&found), [r#"backups[2]={ name = "cloud-2", every = "1 s" }"#]);
+}
+
+#[test]
+fn a_snapshot_that_replaced_the_last_good_one_calls_for_keeping_two() {
+    let session = run_text(
+        "until = '7 s'
+        cluster.servers = 1
+        files = [{ name = 'world', text = 'castle' }]
+        backups = [{ name = 'archive', every = '24 h', keep = 1 }]
+        services = [{ name = 'game', reads = 'world', traffic = 5 }]
+        at = [
+          { time = '2 s', delete = 'world' },
+          { time = '3 s', snapshot = 'archive' },
+          { time = '4 s', restore = { file = 'world' } },
+        ]",
+    );
+    assert_eq!(lines(&remedy(&session, "game").remedy.expect("two snapshots do")), ["backups[1].keep=2"]);
+}
+
+#[test]
+fn a_log_that_repeats_the_deletion_is_no_remedy() {
+    let session = run_text(
+        "until = '9 s'
+        files = [{ name = 'db', text = '1' }]
+        backups = [{ name = 'vault', every = '24 h' }]
+        at = [
+          { time = '1.5 s', write = { file = 'db', text = '2' } },
+          { time = '3.5 s', delete = 'db' },
+          { time = '6 s', restore = {} },
+        ]",
+    );
+    assert_eq!(changes(&session, "db"), []);
+}
+
+#[test]
+fn a_service_is_judged_once_its_instances_have_moved() {
+    let session = run_text(
+        "until = '2100 ms'
+        protocol.name = 'quorum'
+        files = [{ name = 'page', text = 'x' }]
+        services = [{ name = 'web', instances = 2, mode = 'active-active', reads = 'page', traffic = 13 }]
+        at = [{ time = '500 ms', pause = 'S2' }, { time = '800 ms', kill = 'S1' }]",
+    );
+    let evidence = remedy(&session, "web").remedy.expect("a smaller quorum serves").evidence.sentence;
+    assert!(!evidence.contains("web is down"), "{evidence}");
+}
+
+#[test]
+fn a_second_copy_leaves_the_first_in_place_under_every_protocol() {
+    for protocol in ["primary-replica", "chain", "raft", "quorum", "multi-primary"] {
+        for server in ["S1", "S2", "S3", "S4"] {
+            let session = run_text(&format!(
+                "until = '2 s'
+                cluster.servers = 4
+                protocol.name = '{protocol}'
+                files = [{{ name = 'a', text = 'x', copies = 'one server {server}' }}]
+                at = [{{ time = '1 s', kill = '{server}' }}]"
+            ));
+            let fix = remedy(&session, "a").remedy.expect("more copies save it").fix;
+            let fixed = replicarium_session::Session::new(&fix.applied_to(session.scenario()).unwrap(), session.seed());
+            let copies = fixed.ledger().rows.remove(0).copies;
+            assert!(copies.iter().any(|(holder, _)| holder.to_string() == server), "{protocol}, {server}: {copies:?}");
+        }
+    }
+}
