@@ -3,7 +3,8 @@
 use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_table::backup::RestorePreview;
 
-use super::message::{Control, Message, SearchMessage, Upload};
+use super::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage, Upload};
+use crate::free_play::guide::Topic;
 use crate::search::report::Report;
 use crate::searched::Searched;
 
@@ -20,7 +21,7 @@ pub(crate) enum Dialog {
     Sheet(Sheet),
 }
 
-/// The dialogs that ask before work is lost, and the one that ends the guide.
+/// The dialogs that ask before work is lost, and those of the guides.
 #[derive(Clone, Debug)]
 pub(crate) enum Sheet {
     Restore(RestorePreview),
@@ -28,6 +29,8 @@ pub(crate) enum Sheet {
     Replace(Vec<String>),
     /// The cluster has files with the names of these.
     Overwrite(Vec<Upload>),
+    /// The steps of the guide that is at this one.
+    Steps(Topic),
     Recap,
     WebsiteRecap,
     /// The message would end a story's run, in which the visitor has written these files.
@@ -66,10 +69,19 @@ impl Sheet {
                 Control::new("leave-cancel", "Stay here", Message::Close),
                 Control::new("leave-confirm", "Leave anyway", Message::Confirm),
             ],
+            Self::Steps(current) => current.steps().iter().copied().map(step_control).collect(),
             Self::Recap | Self::WebsiteRecap => vec![
                 Control::new("guide-search", "Try to break it", SearchMessage::Begin),
                 Control::new("guide-demo", "Make a demo", Message::MakeDemo),
             ],
         }
     }
+}
+
+fn step_control(topic: Topic) -> Control {
+    // Only a new cluster is sure to have a file with one copy.
+    if topic == Topic::FirstLoss {
+        return Control::new("open-step", &format!("{} (starts over)", topic.title()), RunMessage::Replay);
+    }
+    Control::new("open-step", topic.title(), FreePlayMessage::OpenStep(topic))
 }

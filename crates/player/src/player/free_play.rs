@@ -161,6 +161,7 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
             free_play.seek_share(1.0);
             Ok(Response::Nothing)
         }
+        Step::Table(TableStep::Redesign(redesign)) => Ok(Response::Start(Task::Redesign(redesign))),
         Step::Table(TableStep::BackUp) => Ok(Response::Start(Task::BackUp)),
         Step::Table(TableStep::Restore(file)) => Ok(Response::Start(Task::Restore(Some(file)))),
         Step::TryPairs => {

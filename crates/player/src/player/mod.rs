@@ -23,6 +23,7 @@ mod turn;
 mod uploads;
 
 use replicarium_engine::text::listed;
+use replicarium_session::Session;
 use replicarium_table::backup;
 use replicarium_table::grid::request::Request;
 
@@ -137,7 +138,7 @@ impl Player {
     pub(crate) fn awaits_tasks(&self) -> bool {
         let is_needed = self.awaited.is_some()
             || matches!(self.dialog, Some(Dialog::Sheet(_)))
-            || self.mode.table().is_some_and(|table| !table.grid.services.is_empty())
+            || self.mode.table().is_some_and(|table| table.grid.needs_further_views())
             || self.mode.free_play().is_some_and(FreePlay::lacks_later_steps);
         is_needed && self.environment.tasks.is_none()
     }
@@ -170,8 +171,13 @@ impl Player {
         if matches!(
             message,
             Message::Run(RunMessage::Act(_) | RunMessage::Undo | RunMessage::Redo | RunMessage::Play(true))
-                | Message::Request(Request::Give(_))
-                | Message::FreePlay(FreePlayMessage::Follow(_))
+                | Message::Request(Request::Give(_) | Request::Redesign(_))
+                | Message::FreePlay(
+                    FreePlayMessage::Follow(_)
+                        | FreePlayMessage::Advance
+                        | FreePlayMessage::OpenStep(_)
+                        | FreePlayMessage::CompareAcks
+                )
                 | Message::BackUp
         ) {
             self.context.notice = None;
@@ -404,6 +410,11 @@ impl Player {
             Request::Explain(sentence) => Err(sentence),
             Request::OpenCopy(server, file) => Ok(Response::Show(Dialog::Copy(server, file))),
             Request::OpenMenu(server) => Ok(Response::Show(Dialog::Menu(server))),
+            Request::Redesign(redesign) => {
+                // A task waits while a dialog is open.
+                self.dialog = None;
+                Ok(Response::Start(Task::Redesign(redesign)))
+            }
         }
     }
 
@@ -414,7 +425,7 @@ impl Player {
             Sheet::Replace(_) => Ok(Response::Start(Task::ReplaceBackup)),
             Sheet::Overwrite(uploads) => self.overwrite(uploads),
             Sheet::Leave { message, .. } => self.handle(*message),
-            Sheet::Recap | Sheet::WebsiteRecap => Ok(Response::Nothing),
+            Sheet::Steps(_) | Sheet::Recap | Sheet::WebsiteRecap => Ok(Response::Nothing),
         }
     }
 
@@ -444,7 +455,17 @@ impl Player {
                 free_play.show_trials(trials);
                 Ok(Response::Acted)
             }
-            (Decision::PlayTrials(_), _) => Ok(Response::Nothing),
+            (Decision::PlayAcks(trial), Mode::FreePlay(free_play)) => {
+                free_play.show_ack_trial(trial);
+                Ok(Response::Acted)
+            }
+            (Decision::ContinueIn(after), Mode::FreePlay(free_play)) => {
+                let before = Box::new(free_play.session().clone());
+                free_play.continue_in(Session::clone(&after));
+                self.context.report(Report::Fixed { before, after });
+                Ok(Response::Acted)
+            }
+            (Decision::PlayTrials(_) | Decision::PlayAcks(_) | Decision::ContinueIn(_), _) => Ok(Response::Nothing),
             (Decision::Show(sheet), _) => Ok(Response::Show(Dialog::Sheet(sheet))),
             (Decision::BackUp(prepared), Mode::FreePlay(free_play)) => {
                 free_play.back_up(*prepared).map(|()| Response::Acted)

@@ -5,12 +5,14 @@ use replicarium_session::Session;
 use replicarium_table::backup::RestorePreview;
 use replicarium_table::backup_task;
 use replicarium_table::backup_task::{BackupDecision, BackupQuestion, BackupTask};
+use replicarium_table::redesign::Redesign;
 use replicarium_table::trial::Trial;
 
 use super::dialog::Sheet;
-use crate::free_play::guide::{LaterSteps, later, pairs};
+use crate::free_play::ack_trial::AckTrial;
+use crate::free_play::guide::{LaterSteps, acks, later, pairs};
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum Task {
     /// Makes a backup, after asking if the old one has the last copy of a file.
     BackUp,
@@ -19,14 +21,19 @@ pub(super) enum Task {
     Restore(Option<FileId>),
     PreviewRestore(Option<FileId>),
     TryPairs,
+    Redesign(Redesign),
+    CompareAcks,
 }
 
 pub(super) enum Decision {
     Show(Sheet),
     PlayTrials(Vec<Trial>),
+    PlayAcks(Box<AckTrial>),
     /// Takes a snapshot in this copy of the session.
     BackUp(Box<Session>),
     Restore(RestorePreview),
+    /// Continues in this run, which has another design.
+    ContinueIn(Box<Session>),
 }
 
 #[derive(Clone, Copy)]
@@ -40,6 +47,8 @@ pub(crate) const TASKS: Tasks = Tasks { steps: later::STEPS, decide };
 fn decide(task: Task, session: &Session) -> Result<Decision, String> {
     let task = match task {
         Task::TryPairs => return Ok(Decision::PlayTrials(pairs::try_all(session))),
+        Task::CompareAcks => return Ok(Decision::PlayAcks(Box::new(acks::compare(session)?))),
+        Task::Redesign(redesign) => return Ok(Decision::ContinueIn(Box::new(redesign.apply(session)?))),
         Task::BackUp => BackupTask::BackUp,
         Task::ReplaceBackup => BackupTask::Replace,
         Task::Restore(only) => BackupTask::Restore(only),

@@ -16,8 +16,10 @@ impl Turn {
     pub(super) fn begin(message: &Message, mode: &Mode) -> Option<Self> {
         let is_redo = matches!(message, Message::Run(RunMessage::Redo));
         // The advice's button may be an undo too.
-        let may_undo =
-            matches!(message, Message::Run(RunMessage::Undo) | Message::FreePlay(FreePlayMessage::Follow(_)));
+        let may_undo = matches!(
+            message,
+            Message::Run(RunMessage::Undo) | Message::FreePlay(FreePlayMessage::Follow(_) | FreePlayMessage::Advance)
+        );
         if is_redo || (may_undo && mode.is_last_action_captioned()) {
             Some(Self { before: mode.session()?.clone(), is_redo })
         } else {

@@ -2,7 +2,7 @@
 
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_table::Table;
-use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::advice::Situation;
 use replicarium_table::backup::RestorePreview;
 use replicarium_table::grid::column::ServerState;
 use replicarium_table::grid::request::ADD_SERVER;
@@ -12,14 +12,16 @@ use replicarium_table::origin::given;
 use replicarium_table::verdicts::Verdicts;
 
 use super::{Guide, LaterSteps, Topic, is_settled, sample, stored, website, without_acks};
+use crate::free_play::step::{Advice, Step, TableStep};
 
 pub(crate) const STEPS: LaterSteps = LaterSteps {
     prompt,
     is_done,
     website_moment: website::moment,
+    first_design: website::first_design,
     play_scene: website::play_scene,
     kill_each: website::kill_each,
-    advice: |situation| without_acks::advice(situation).or_else(|| situation.service_advice()),
+    advice: |situation| without_acks::advice(situation).or_else(|| situation.service_advice().map(Advice::from_table)),
     update_verdicts: Verdicts::updated,
     are_verdicts_current: Verdicts::are_current,
     follow_visitors: Table::follow_visitors,
@@ -58,11 +60,14 @@ fn prompt(guide: &Guide, situation: &Situation<'_>) -> Advice {
         Topic::Repair if has_new_server(guide, situation) => Advice::default(),
         Topic::Repair => situation.saved_file().into_iter().fold(add_a_server(situation), Advice::after_claim),
         Topic::Acks => with_sample(situation, write_twice),
-        Topic::Backups => situation.restore_missing_file().unwrap_or_else(|| with_sample(situation, make_a_mistake)),
+        Topic::Backups => {
+            situation.restore_missing_file().map_or_else(|| with_sample(situation, make_a_mistake), Advice::from_table)
+        }
         Topic::Challenge if situation.grid.files().next().is_none() => sample::create(situation),
-        Topic::Challenge => situation.settle_loss().unwrap_or_else(|| {
-            Advice::with_step("Make every file survive any two kills.", "Try every pair", Step::TryPairs)
-        }),
+        Topic::Challenge => situation.settle_loss().map_or_else(
+            || Advice::with_step("Make every file survive any two kills.", "Try every pair", Step::TryPairs),
+            Advice::from_table,
+        ),
         _ => Advice::with_step("", "Finish the guide", Step::Recap),
     }
 }
@@ -70,9 +75,9 @@ fn prompt(guide: &Guide, situation: &Situation<'_>) -> Advice {
 fn add_a_server(situation: &Situation<'_>) -> Advice {
     let killed = situation.grid.columns.iter().filter(|column| column.state == ServerState::Killed);
     match killed.collect::<Vec<_>>()[..] {
-        [] => situation.another_server("Which files does a new server get?"),
-        [only] => situation.another_server(&format!("Now replace {}.", only.id)),
-        _ => situation.another_server("Now replace one of the killed servers."),
+        [] => Advice::from_table(situation.another_server("Which files does a new server get?")),
+        [only] => Advice::from_table(situation.another_server(&format!("Now replace {}.", only.id))),
+        _ => Advice::from_table(situation.another_server("Now replace one of the killed servers.")),
     }
 }
 
@@ -86,7 +91,7 @@ fn with_sample(situation: &Situation<'_>, prompt: fn(&FileRow, &Situation<'_>) -
 
 fn write_twice(sample: &FileRow, situation: &Situation<'_>) -> Advice {
     if !sample.has_replica() {
-        return situation.second_copy(sample);
+        return Advice::from_table(situation.second_copy(sample));
     }
     let text = format!("Now change {}.", sample.name);
     Advice::with_step(text, "Write twice", Step::WriteTwice(sample.name.clone()))
@@ -107,6 +112,9 @@ fn make_a_mistake(sample: &FileRow, situation: &Situation<'_>) -> Advice {
         return Advice::offer("Now make a mistake.", format!("Delete {name}"), delete);
     }
     let task = if situation.grid.backup_time.is_some() { "First bring the backup up to date." } else { "" };
-    let back_up = || Advice::with_step(task, "Back up", Step::BackUp).after("Do replicas protect you from mistakes?");
-    situation.before_backup().unwrap_or_else(back_up)
+    let back_up = || {
+        Advice::with_step(task, "Back up", Step::Table(TableStep::BackUp))
+            .after("Do replicas protect you from mistakes?")
+    };
+    situation.before_backup().map_or_else(back_up, Advice::from_table)
 }

@@ -1,6 +1,7 @@
 //! The six steps of a first visit, and those of the website. A guide only knows its step: each prompt follows from the present state, so it stays
 //! true and possible whatever the visitor does in between.
 
+pub(crate) mod acks;
 pub(super) mod headline;
 pub(crate) mod later;
 pub(crate) mod pairs;
@@ -15,7 +16,7 @@ use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_stage::words::short_name;
 use replicarium_table::Table;
-use replicarium_table::advice::{Advice, Situation};
+use replicarium_table::advice::Situation;
 use replicarium_table::claim::writer::{is_writing_twice, promoted_for_file, receivers};
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::column::Column;
@@ -23,10 +24,10 @@ use replicarium_table::grid::row::{FileRow, Status};
 use replicarium_table::monitor::Monitor;
 use replicarium_table::origin::is_website;
 use replicarium_table::verdicts::Verdicts;
-use replicarium_table::website::Scene;
 use serde::{Deserialize, Serialize};
 
 use self::website::{GuideFrame, Kill, Memory};
+use crate::free_play::step::{Advice, Design, Scene};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Topic {
@@ -70,8 +71,8 @@ impl Topic {
     }
 
     /// The steps of its guide.
-    pub(crate) fn steps(self) -> [Self; 6] {
-        if self.is_of_website() { Self::WEBSITE_STEPS } else { Self::STEPS }
+    pub(crate) fn steps(self) -> &'static [Self] {
+        if self.is_of_website() { &Self::WEBSITE_STEPS } else { &Self::STEPS }
     }
 
     /// Its number, from 1. None if the guide is over.
@@ -81,10 +82,10 @@ impl Topic {
 
     /// "2 of 6: Failover". None if the guide is over.
     pub(crate) fn heading(self) -> Option<String> {
-        Some(format!("{} of {}: {}", self.number()?, Self::STEPS.len(), self.title()))
+        Some(format!("{} of {}: {}", self.number()?, self.steps().len(), self.title()))
     }
 
-    fn title(self) -> &'static str {
+    pub(crate) fn title(self) -> &'static str {
         match self {
             Self::FirstLoss => "One copy",
             Self::Failover | Self::Website(WebsiteStep::Failover) => "Failover",
@@ -112,6 +113,7 @@ pub(crate) struct LaterSteps {
     prompt: fn(&Guide, &Situation<'_>) -> Advice,
     is_done: fn(&Guide, &Situation<'_>) -> bool,
     pub(super) website_moment: fn(WebsiteStep, &Situation<'_>, &mut Memory) -> GuideFrame,
+    pub(super) first_design: fn(WebsiteStep) -> Design,
     pub(super) play_scene: fn(&mut Session, Scene) -> Result<(), String>,
     pub(super) kill_each: fn(&Session) -> Vec<Kill>,
     /// The advice about services and settings, while no guide is shown.
@@ -219,14 +221,16 @@ impl Guide {
             return None;
         }
         if !situation.has_staying_server() {
-            return Some(situation.another_server("Every running server is leaving."));
+            return Some(Advice::from_table(situation.another_server("Every running server is leaving.")));
         }
         if self.topic < Topic::Repair && least_copied(situation).is_none() {
             return Some(if situation.has_requests() { Advice::default() } else { sample::create(situation) });
         }
         match self.topic {
             Topic::FirstLoss => lose_a_file(situation),
-            Topic::Failover => situation.continue_rescue().or_else(|| survive_a_kill(situation)),
+            Topic::Failover => {
+                situation.continue_rescue().map(Advice::from_table).or_else(|| survive_a_kill(situation))
+            }
             _ => Some(later.map_or_default(|later| (later.prompt)(self, situation))),
         }
     }
@@ -277,7 +281,7 @@ fn survive_a_kill(situation: &Situation<'_>) -> Option<Advice> {
     let is_ready = is_settled(row, situation) && !situation.has_requests() && !is_failing_over(situation);
     let (Some(server), true) = (row.primary, is_ready) else { return Some(Advice::default()) };
     if !row.has_replica() {
-        return Some(situation.second_copy(row));
+        return Some(Advice::from_table(situation.second_copy(row)));
     }
     let text = format!("Does {} survive the loss of its primary?", short_name(&row.name));
     Some(Advice::offer(text, format!("Kill {server}"), Command::Kill { server }))

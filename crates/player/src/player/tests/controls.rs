@@ -45,6 +45,7 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     let offer = visitor.advice().offer.clone();
     controls.extend(offer.map(|offer| Control::new("offer", &offer.label, FreePlayMessage::Follow(offer.step))));
     controls.extend(free_play.picture().has_hints().then(|| control("guide-hint", FreePlayMessage::Hint)));
+    controls.extend(visitor.topic().number().map(|_| control("guide-step", FreePlayMessage::ShowSteps)));
     controls.extend(visitor.topic().number().map(|_| control("guide-skip", FreePlayMessage::SkipGuide)));
     controls.extend(
         grid.rows
@@ -54,6 +55,7 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     );
     controls.extend([
         control("write", Message::NewFile),
+        control("compare-acks", FreePlayMessage::CompareAcks),
         control("back-up", Message::BackUp),
         control("search", SearchMessage::Begin),
         control("play", RunMessage::Play(!player.is_playing())),
@@ -73,6 +75,7 @@ fn table_control(request: Request) -> Control {
         Request::Give(_) => "server",
         Request::OpenCopy(..) => "copy",
         Request::OpenMenu(_) => "menu",
+        Request::Redesign(_) => "redesign",
     };
     Control::new(id, &format!("{request:?}"), Message::Request(request))
 }

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use super::screen::Screen;
 use super::transport;
+use crate::free_play::step::Step;
 use crate::free_play::{FreePlay, Picture};
 use crate::next_step::NEXT_KEY;
 use crate::player::free_play::attack_controls;
@@ -50,6 +51,10 @@ fn run_bar(screen: &Screen<'_>, table: &Table) -> Html {
             { transport::speed(screen) }
             <span class="spacer" />
             <>{ screen.write_rules(table) }</>
+            if table.grid.write_rules.is_some() {
+                <button type="button" class="table-setting is-quiet" aria-label="Compare writes with and without acks"
+                    data-testid="compare-acks" onclick={screen.sends(FreePlayMessage::CompareAcks)}>{ "Compare" }</button>
+            }
             { attack_button(screen) }
             { transport::start_over(screen, Some("is-quiet")) }
             <button type="button" class="all-controls is-quiet" aria-label="More controls" aria-expanded={shows_all.to_string()}
@@ -69,7 +74,7 @@ fn attack_button(screen: &Screen<'_>) -> Html {
 
 fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let picture = free_play.picture();
-    let advice = &picture.table.advice;
+    let advice = &picture.advice;
     let names: Vec<String> = picture.table.grid.rows.iter().map(|row| short_name(&row.name)).collect();
     let text = |text: &str| verbatim_with(text, &names, explained);
     html! {
@@ -88,7 +93,7 @@ fn prompt(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
 
 /// The button stays between two offers, so that it keeps the focus. Even without the focus it stays, because Orca takes
 /// its removal for that of the focused button.
-fn offer(screen: &Screen<'_>, offer: Option<Offer>) -> Html {
+fn offer(screen: &Screen<'_>, offer: Option<Offer<Step>>) -> Html {
     let is_idle = offer.is_none();
     let label = offer.as_ref().map_or_else(|| "Watch the table".to_owned(), |offer| offer.label.clone());
     let onclick = offer.map(|offer| screen.sends(FreePlayMessage::Follow(offer.step)));
@@ -117,8 +122,8 @@ fn bar(screen: &Screen<'_>, picture: &Picture) -> Option<Html> {
     let place = topic.heading()?;
     Some(html! {
         <div class="guide" role="group" aria-label="Guide">
-            <div aria-hidden="true">{ for topic.steps().map(|step| html! { <i class={(step <= topic).then_some("is-reached")} /> }) }</div>
-            <span data-testid="guide-step">{ place }</span>
+            <div aria-hidden="true">{ for topic.steps().iter().map(|step| html! { <i class={(*step <= topic).then_some("is-reached")} /> }) }</div>
+            <button type="button" class="guide-step" aria-haspopup="dialog" data-testid="guide-step" onclick={screen.sends(FreePlayMessage::ShowSteps)}>{ place }</button>
             <button type="button" aria-label="Skip the guide" data-testid="guide-skip" onclick={screen.sends(FreePlayMessage::SkipGuide)}>{ "Skip" }</button>
             if picture.has_hints() {
                 <button type="button" class="guide-hint" data-testid="guide-hint" onclick={screen.sends(FreePlayMessage::Hint)}>{ "Hint" }</button>

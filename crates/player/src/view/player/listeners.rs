@@ -8,10 +8,11 @@ use web_sys::{Element, Node};
 use yew::prelude::*;
 
 use super::{Input, PlayerView};
+use crate::free_play::FreePlay;
 use crate::player::Player;
 use crate::player::clicks::{Click, ClickGuard};
-use crate::player::message::{Move, StoryMessage};
-use crate::view::keyboard::{press_next, press_undo};
+use crate::player::message::{FreePlayMessage, Message, Move, RunMessage, StoryMessage};
+use crate::view::keyboard::{find, press_next, press_undo};
 
 /// A click on a dialog itself is one on its backdrop, which closes it.
 const CONTROLS: &str = "button, a, label, summary, .sheet, dialog";
@@ -39,6 +40,7 @@ pub(super) fn window_listeners(ctx: &Context<PlayerView>, root: NodeRef) -> Vec<
             link.send_message(StoryMessage::Key(to));
         }
     }));
+    let page = root.clone();
     listeners.push(EventListener::new_with_options(&window, "keydown", options, move |event| {
         if let Some((event, root)) = event.dyn_ref().zip(root.cast()) {
             press_next(event, &root);
@@ -46,6 +48,7 @@ pub(super) fn window_listeners(ctx: &Context<PlayerView>, root: NodeRef) -> Vec<
         }
     }));
     listeners.push(follow_remote(&window, ctx));
+    listeners.push(advance_guide(&window, ctx, page));
     listeners
 }
 
@@ -59,6 +62,31 @@ fn follow_remote(window: &web_sys::Window, ctx: &Context<PlayerView>) -> EventLi
         if shows_steps && run.read(Player::is_covered) == Some(false) {
             event.prevent_default();
             link.send_message(StoryMessage::Key(to));
+        }
+    })
+}
+
+/// The same keys and the arrows move a guide. From its recap, they lead to the next one.
+fn advance_guide(window: &web_sys::Window, ctx: &Context<PlayerView>, root: NodeRef) -> EventListener {
+    let link = ctx.link().clone();
+    let run = ctx.props().run.clone();
+    EventListener::new_with_options(window, "keydown", EventListenerOptions::enable_prevent_default(), move |event| {
+        let Some(event) = event.dyn_ref::<KeyboardEvent>().filter(|key| !key.repeat() && !key.default_prevented())
+        else {
+            return;
+        };
+        let Some(to) = move_of_key(event).or_else(|| move_of_remote(event)) else { return };
+        let is_next = matches!(to, Move::Next);
+        let is_guided =
+            |player: &Player| !player.is_covered() && player.mode().free_play().is_some_and(FreePlay::is_guided);
+        if run.read(is_guided) == Some(true) {
+            event.prevent_default();
+            link.send_message(if is_next { Message::from(FreePlayMessage::Advance) } else { RunMessage::Undo.into() });
+        } else if is_next
+            && let Some(next_guide) = root.cast().and_then(|root| find(&root, ".recap + .actions > .next"))
+        {
+            event.prevent_default();
+            next_guide.click();
         }
     })
 }

@@ -1,4 +1,4 @@
-//! Draws the dialogs that ask before work is lost, and the one that ends the guide.
+//! Draws the dialogs that ask before work is lost, and those of the guides.
 
 use replicarium_engine::text::listed;
 use replicarium_table::view::verbatim::verbatim;
@@ -6,8 +6,10 @@ use replicarium_table::view::{SERVICE_VIEWS, ServiceViews};
 use yew::prelude::*;
 
 use super::screen::Screen;
+use crate::free_play::guide::Topic;
 use crate::parts::part;
 use crate::player::dialog::Sheet;
+use crate::player::message::Control;
 use crate::player::task::{TASKS, Tasks};
 use crate::view::{backup_question, overwrite_question};
 
@@ -29,6 +31,7 @@ pub(super) fn title(sheet: &Sheet) -> &'static str {
         Sheet::Restore(_) => backup_question::RESTORE_TITLE,
         Sheet::Replace(_) => backup_question::REPLACE_TITLE,
         Sheet::Overwrite(_) => overwrite_question::TITLE,
+        Sheet::Steps(_) => "Open a step",
         Sheet::Recap | Sheet::WebsiteRecap => "What you saw",
         Sheet::Leave { .. } => "Leave your files behind?",
     }
@@ -37,6 +40,7 @@ pub(super) fn title(sheet: &Sheet) -> &'static str {
 fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
     let buttons: Html = sheet.controls().into_iter().map(|control| screen.button(control, false)).collect();
     let question = match sheet {
+        Sheet::Steps(current) => return steps(screen, sheet, *current),
         Sheet::Recap => return recap(buttons),
         Sheet::WebsiteRecap => return website_recap(buttons),
         Sheet::Restore(preview) => backup_question::restore(preview),
@@ -55,6 +59,19 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
         },
     };
     html! { <>{ question }<div class="actions">{ buttons }</div></> }
+}
+
+fn steps(screen: &Screen<'_>, sheet: &Sheet, current: Topic) -> Html {
+    let item = |(control, topic): (Control, &Topic)| {
+        let is_current = *topic == current;
+        html! { <li aria-current={is_current.then_some("step")}>{ screen.button(control, is_current) }</li> }
+    };
+    html! {
+        <>
+            <ol class="guide-steps">{ for sheet.controls().into_iter().zip(current.steps()).map(item) }</ol>
+            <p class="guide-keys">{ "Press → or Page Down to continue, and ← or Page Up to undo." }</p>
+        </>
+    }
 }
 
 /// The course's first two lessons repeat the guide, so this leads to the third.

@@ -10,7 +10,7 @@ use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_stage::words::short_name;
-use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::advice::Situation;
 use replicarium_table::claim::TableClaim;
 use replicarium_table::claim::guide::GuideFact;
 use replicarium_table::claim::service::ServiceFact;
@@ -18,15 +18,16 @@ use replicarium_table::evidence::Evidence;
 use replicarium_table::grid::service::Service;
 use replicarium_table::verdicts::Verdict;
 use replicarium_table::view::ControlScope;
-use replicarium_table::website::{Design, FEW, MANY, Scene, Trigger, WEBSITE};
+use replicarium_table::website::{FEW, MANY, WEBSITE};
 
 pub(crate) use self::experiment::OBSERVATION;
 use self::experiment::{Experiment, Outcome};
 pub(super) use self::puzzle::kill_each;
 pub(crate) use self::puzzle::{Kill, with_kill};
-pub(super) use self::scene::play as play_scene;
 use self::scene::{command_of, correction, fits, victim};
+pub(super) use self::scene::{inspect, play as play_scene};
 use super::{WebsiteStep, sample};
+use crate::free_play::step::{Advice, Design, Scene, Step, Trigger};
 
 const ONE_INSTANCE: Design = Design {
     instances: 1,
@@ -97,6 +98,10 @@ impl Memory {
         self.hints = self.hints.saturating_add(1);
     }
 
+    pub(crate) fn show_all_hints(&mut self) {
+        self.hints = u8::MAX;
+    }
+
     pub(crate) fn keep_kills(&mut self, kills: Vec<Kill>) {
         self.kills = Some(kills);
     }
@@ -113,6 +118,11 @@ fn experiments(step: WebsiteStep) -> Option<[Experiment; 2]> {
         WebsiteStep::Consistency => [of(NEAREST_COPY, Trigger::Write), of(PRIMARY_COPY, Trigger::Write)],
         WebsiteStep::SinglePoints | WebsiteStep::Finished => return None,
     })
+}
+
+/// The design with which a step begins.
+pub(super) fn first_design(step: WebsiteStep) -> Design {
+    experiments(step).map_or(PUZZLE, |[problem, _]| problem.design)
 }
 
 pub(super) fn moment(step: WebsiteStep, situation: &Situation<'_>, memory: &mut Memory) -> GuideFrame {
@@ -160,7 +170,10 @@ fn save_own_file(situation: &Situation<'_>) -> Option<Advice> {
     if is_sample {
         return None;
     }
-    situation.continue_rescue().filter(|advice| !matches!(advice.meant, Some(Command::Kill { .. })))
+    situation
+        .continue_rescue()
+        .map(Advice::from_table)
+        .filter(|advice| !matches!(advice.meant, Some(Command::Kill { .. })))
 }
 
 fn set_up(design: Design, situation: &Situation<'_>) -> GuideFrame {
@@ -229,9 +242,11 @@ impl Website<'_> {
             (WebsiteStep::OneInstance, _) => {
                 kill(&format!("The file has {} copies, but the website has one instance.", row.contents().count()))
             }
-            (WebsiteStep::Failover, _) if design == ONE_INSTANCE => {
-                self.situation.add_instance(self.service, 2, "A standby is a second instance that waits.")?
-            }
+            (WebsiteStep::Failover, _) if design == ONE_INSTANCE => Advice::from_table(self.situation.add_instance(
+                self.service,
+                2,
+                "A standby is a second instance that waits.",
+            )?),
             (WebsiteStep::Failover, _) => kill("Does the website survive the same kill now?"),
             (_, Trigger::MoreVisitors) => Advice::offer("What if more visitors come?", "More visitors", command),
             (_, Trigger::ShareLoad) => Advice::offer("A standby does nothing for speed.", "Share the load", command),

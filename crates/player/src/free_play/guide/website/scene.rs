@@ -14,9 +14,10 @@ use replicarium_table::grid::service::{InstanceState, Service};
 use replicarium_table::grid::{Grid, view_without_traffic};
 use replicarium_table::opening::refusal;
 use replicarium_table::visitors::BARS;
-use replicarium_table::website::{Design, MANY, REPAIR_AFTER, SERVERS, Scene, Trigger};
+use replicarium_table::website::{MANY, REPAIR_AFTER, SERVERS};
 
 use crate::free_play::guide::{is_settled, sample};
+use crate::free_play::step::{Design, Scene, Trigger};
 
 /// Each round gives one command, or waits for the cluster.
 const ROUND: Span = Span::from_millis(300);
@@ -30,7 +31,7 @@ const WRITE_DELAYS_MS: u64 = 20;
 pub(super) const REPLICATION: Span = Span::from_millis(200);
 
 /// Asks a question about a run that is not the one on the screen.
-pub(super) fn inspect<T>(session: &Session, question: impl FnOnce(&Situation<'_>) -> T) -> T {
+pub(crate) fn inspect<T>(session: &Session, question: impl FnOnce(&Situation<'_>) -> T) -> T {
     let view = view_without_traffic(session);
     let grid = Grid::new(session, &view);
     question(&Situation::new(session, &view, &grid, false))
@@ -38,10 +39,9 @@ pub(super) fn inspect<T>(session: &Session, question: impl FnOnce(&Situation<'_>
 
 pub(crate) fn play(session: &mut Session, Scene { design, trigger, .. }: Scene) -> Result<(), String> {
     let began = session.now();
-    for _ in 0..ROUNDS_LIMIT {
-        if inspect(session, |situation| fits(design, situation)) {
-            break;
-        }
+    let mut rounds = 0..ROUNDS_LIMIT;
+    while !inspect(session, |situation| fits(design, situation)) {
+        rounds.next().ok_or("This cluster can't get the design that the step needs. Press Start over.")?;
         if let Some(command) =
             inspect(session, |situation| correction(design, situation).filter(|_| !situation.has_requests()))
         {
