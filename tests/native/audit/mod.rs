@@ -325,11 +325,12 @@ fn a_stopped_audit_reports_what_it_skipped() {
     let report = audit.finish();
     assert!(!report.is_complete);
     assert_eq!((report.singles_tried, report.pairs_tried), (2, 0));
-    assert_eq!(report.notes.len(), 1);
+    assert_eq!(report.notes.len(), 2);
     assert!(report.notes[0].contains("The audit is limited to 10 of about 253 pairs"), "{:?}", report.notes);
     let narrow = AuditSettings { pairs: false, singles_limit: 4, ..AuditSettings::default() };
     let report = audited(&opened("three-copies"), narrow);
-    assert_eq!((report.singles_tried, report.notes.len()), (4, 1));
+    assert_eq!((report.singles_tried, report.notes.len()), (4, 2));
+    assert!(report.scope.all_clear("No harm").contains("some single faults"));
     assert!(report.notes[0].starts_with("The audit is limited to 4 of 23 single faults"), "{:?}", report.notes);
 }
 
@@ -382,7 +383,7 @@ fn five_servers_with_all_pairs() {
     let pairs = report.pairs_tried;
     eprintln!("{singles} single faults and {pairs} pairs took {} ms", begun.elapsed().as_millis());
     assert_eq!((singles, pairs), (42, 831));
-    assert_eq!(report.notes, Vec::<String>::new());
+    assert_eq!(report.notes.len(), 1, "{:?}", report.notes);
     // The only point of failure is the coordinator, and only together with another fault.
     let is_node = |fault: &Fault| matches!(fault, Fault::CoordinatorCrash { .. });
     let without = inside(&report).into_iter().find(|finding| !finding.faults.iter().any(is_node));

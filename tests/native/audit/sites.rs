@@ -82,11 +82,11 @@ fn the_audit_says_what_it_leaves_out() {
         clients = [{ zone = 'A' }]
         files = [{ name = 'a', text = '1' }, { name = 'b', text = '1' }]",
     );
-    let notes = singles(&session).notes.join(" ");
-    assert!(notes.contains("1 file without an acknowledged write, such as b."), "{notes}");
-    assert!(!notes.contains("waiting"), "{notes}");
+    let report = singles(&session);
+    assert!(report.scope.omitted_files().eq(["b"]), "{:?}", report.notes);
+    assert!(!report.notes.join(" ").contains("wait for"), "{:?}", report.notes);
     write(&mut session, "a", "2");
-    assert!(singles(&session).notes.join(" ").contains("still waiting for an answer"));
+    assert!(singles(&session).notes.join(" ").contains("still wait for an answer"));
 }
 
 #[test]

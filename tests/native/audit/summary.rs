@@ -39,5 +39,8 @@ fn no_fault_is_survived_once_a_file_is_lost() {
 fn only_a_finished_audit_finds_no_single_point_of_failure() {
     let session = cluster(&format!("{FILE}\nprotocol.name = 'quorum'"));
     assert_eq!(Audit::new(&session, SINGLES).finish().summary(), "The audit stopped before it had an answer.");
-    assert_eq!(singles(&session).summary(), "The audit found no single point of failure.");
+    assert_eq!(
+        singles(&session).summary(),
+        "The audit found no single point of failure, but stalled disks, corrupt copies and wrong clocks were not tested."
+    );
 }

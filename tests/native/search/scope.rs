@@ -33,6 +33,20 @@ fn without_a_find_it_says_what_it_tried_and_never_safe() {
 }
 
 #[test]
+fn an_all_clear_names_the_files_and_faults_that_it_left_out() {
+    let lone = (1..=4)
+        .map(|number| format!("[[files]]\nname = '{number}.txt'\ntext = 'x'\ncopies = 'one server S{number}'\n"));
+    let design = session(&format!("cluster.servers = 4\n{}", lone.collect::<String>()));
+    let mut settings = looking_for(SearchGoal::LostWrite, 0);
+    settings.kinds = Some(vec![SearchFault::Pause]);
+    settings.schedules = 5;
+    let result = design.search(settings).expect("it runs");
+    assert_eq!(result.coverage.files[..3], ["1.txt", "2.txt", "3.txt"]);
+    let expected = "in 5 schedules, but 4.txt, notes.txt and 9 kinds of fault were not tested.";
+    assert!(result.sentence.contains(expected), "{}", result.sentence);
+}
+
+#[test]
 #[ignore = "slow"]
 fn it_keeps_to_the_chosen_faults() {
     // Both copies must be lost.

@@ -1,7 +1,7 @@
 //! Runs that show a learner what an audit or the durability model has found.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::sim::{ClientId, Content, Span};
+use replicarium_engine::sim::{ClientId, Content, ServerId, Span};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, OutcomeView, Placement, ReadFrom};
 use replicarium_session::Session;
@@ -70,44 +70,51 @@ pub(crate) fn await_answers(session: &mut Session, limit: Span) -> Vec<OutcomeVi
     }
 }
 
-/// Destroys as many disks with the first file as it survives. Returns that run, and a sentence about it.
-pub(crate) fn run_with_survived_disks(mut session: Session) -> Option<(Session, String)> {
-    let row = session.ledger().rows.into_iter().next()?;
-    let mut destroyed = Vec::new();
-    for (server, _) in row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh) {
-        let mut worse = session.clone();
-        worse.apply(Command::Kill { server: *server }).ok()?;
-        if !worse.ledger().rows.first()?.verdict.is_intact() {
-            break;
-        }
-        session = worse;
-        destroyed.push(*server);
+/// The servers with a fresh copy of the first file, and how many of them it can lose at once.
+struct Holders {
+    file: String,
+    servers: Vec<ServerId>,
+    spare: usize,
+}
+
+impl Holders {
+    fn new(session: &Session) -> Option<Self> {
+        let row = session.ledger().rows.into_iter().next()?;
+        let fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh);
+        let servers: Vec<ServerId> = fresh.map(|(server, _)| *server).collect();
+        let is_survived = |count: &usize| session.world().try_kills(&servers[..*count]).keeps(row.file);
+        let spare = (1..=servers.len()).take_while(is_survived).count();
+        Some(Self { file: row.name, servers, spare })
+    }
+}
+
+fn run_with_kills(mut session: Session, servers: &[ServerId]) -> Option<Session> {
+    for &server in servers {
+        session.apply(Command::Kill { server }).ok()?;
     }
     session.advance(session.now() + POLL);
-    let sentence = format!("With {} destroyed at once, {} is still intact.", listed(&destroyed), row.name);
-    (!destroyed.is_empty()).then_some((session, sentence))
+    Some(session)
+}
+
+/// Destroys as many disks with the first file as it survives. Returns that run, and a sentence about it.
+pub(crate) fn run_with_survived_disks(session: Session) -> Option<(Session, String)> {
+    let Holders { file, servers, spare } = Holders::new(&session).filter(|holders| holders.spare > 0)?;
+    let destroyed = &servers[..spare];
+    let sentence = format!("With {} destroyed at once, {file} is still intact.", listed(destroyed));
+    Some((run_with_kills(session, destroyed)?, sentence))
 }
 
 /// Destroys disks with the first file until it is lost. Returns that run, and a sentence on what it took.
-pub(crate) fn run_with_loss(mut session: Session) -> Option<(Session, String)> {
-    let row = session.ledger().rows.into_iter().next()?;
-    let holders = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).map(|(server, _)| *server);
-    let all = holders.clone().count();
-    for (count, server) in (1..).zip(holders) {
-        session.apply(Command::Kill { server }).ok()?;
-        if !session.ledger().rows.first()?.verdict.is_intact() {
-            let name = &row.name;
-            let pieces = if session.description().splits_files() { "shards" } else { "copies" };
-            let sentence = match count {
-                1 => format!("{name} has no redundancy, so one failed disk can lose it."),
-                _ => format!(
-                    "{name} can spare only {} of its {all} {pieces}, so {count} disks that fail together can lose it.",
-                    count - 1
-                ),
-            };
-            session.advance(session.now() + POLL);
-            return Some((session, sentence));
-        }
-    }
-    None
+pub(crate) fn run_with_loss(session: Session) -> Option<(Session, String)> {
+    let Holders { file, servers, spare } = Holders::new(&session)?;
+    let pieces = if session.description().splits_files() { "shards" } else { "copies" };
+    let sentence = match spare {
+        0 => format!("{file} has no redundancy, so one failed disk can lose it."),
+        _ => format!(
+            "{file} can spare only {spare} of its {} {pieces}, so {} disks that fail together can lose it.",
+            servers.len(),
+            spare + 1
+        ),
+    };
+    Some((run_with_kills(session, servers.get(..=spare)?)?, sentence))
 }

@@ -10,6 +10,7 @@ mod invariants;
 mod metrics;
 mod obstacle;
 mod oracle;
+mod scope;
 mod statement;
 
 pub use claim::{Claim, SiteDifference};
@@ -22,4 +23,5 @@ pub use metrics::{
 };
 pub use obstacle::Obstacle;
 pub use oracle::{ByteCounts, Oracle};
+pub use scope::{Omission, Scope};
 pub use statement::{Phrase, Statement};

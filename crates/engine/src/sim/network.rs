@@ -223,6 +223,12 @@ impl<M: Clone> Network<M> {
         self.sent_bytes
     }
 
+    /// How long the busiest link needs to send the messages that wait for it.
+    #[must_use]
+    pub fn longest_backlog(&self, now: Time) -> Span {
+        self.links.values().map(|link| link.free_at).fold(now, Time::max).since(now)
+    }
+
     /// Sends a message of `size_bytes`. It queues for the link's bandwidth, and then takes the link's latency. A lost
     /// message is lost half-way. Returns `None` if there is no such link.
     pub fn send(&mut self, now: Time, from: NodeId, to: NodeId, size_bytes: u64, message: M) -> Option<Sent> {

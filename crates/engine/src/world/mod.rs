@@ -47,6 +47,7 @@ pub use command::services::ServiceOption;
 pub use command::{Command, FileRequest, FirstCopies, Placement, ReadFrom};
 pub use engine::World;
 pub use membership::advice::{Advice, Blocker, Intervention, TakeoverRisk};
+pub use queries::verdict::KillTrial;
 pub use queries::waits::QueuedWork;
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 pub use requests::last_quorums::QuorumView;

@@ -64,7 +64,12 @@ impl<'a> Assessor<'a> {
 
     /// Whether the last acknowledged data is lost, ignoring earlier losses.
     pub fn is_data_lost(&self, file: FileId) -> bool {
-        self.assess_file(file, &EarlierLosses::default()).verdict == Verdict::LostAcknowledged
+        self.present_verdict(file) == Verdict::LostAcknowledged
+    }
+
+    /// The verdict on a file, ignoring earlier losses.
+    pub fn present_verdict(&self, file: FileId) -> Verdict {
+        self.assess_file(file, &EarlierLosses::default()).verdict
     }
 
     pub fn paths_of(&self, group: GroupId, instances: &[ServerId]) -> ReadPaths {

@@ -25,6 +25,4 @@ pub use super::assessment::quorums::QuorumEvidence;
 pub use super::assessment::verdict::Verdict;
 pub use super::cluster::leaders::Votes;
 pub use rows::{Ledger, LedgerRow};
-pub use services::{
-    ROUTER_ASSUMPTION, RecoveryStep, ServiceRecovery, ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint,
-};
+pub use services::{RecoveryStep, ServiceRecovery, ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint};

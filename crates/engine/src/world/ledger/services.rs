@@ -2,15 +2,13 @@
 
 use core::fmt;
 
+use crate::check::Scope;
 use crate::sim::{Content, ServerId};
 use crate::world::command::{Command, Placement};
 use crate::world::membership::advice::Advice;
 
-/// What every verdict about a service's single points of failure rests on.
-pub const ROUTER_ASSUMPTION: &str = "The visitors' router is assumed not to fail.";
-
 /// The state of a service, from best to worst.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum ServiceVerdict {
     /// Calls succeed, also after the kill of any one server that was tried.
     Up,
@@ -136,4 +134,6 @@ pub struct ServiceRow {
     pub recovery: Option<ServiceRecovery>,
     /// The single points of failure. Under overload they are the kills that stop it, and none is tried while it is down.
     pub single_points: Vec<SinglePoint>,
+    /// What the search for those has left out.
+    pub scope: Scope,
 }

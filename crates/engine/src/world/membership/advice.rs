@@ -90,7 +90,8 @@ pub enum Intervention {
 
 impl Intervention {
     /// What may be lost, as a sentence without its full stop, if this is a takeover.
-    pub(crate) fn takeover_risk(self) -> Option<String> {
+    #[must_use]
+    pub fn takeover_risk(self) -> Option<String> {
         match self {
             Self::Promote(server, risk) | Self::ForceConfiguration(server, risk) => Some(risk.sentence(server)),
             _ => None,
@@ -112,11 +113,14 @@ pub struct Advice {
     pub(crate) blocks_writes: bool,
     /// Whether the server to promote has no part in the file's group, so that a promotion for all files would skip it.
     pub(crate) promotes_outsider: bool,
+    /// A leader that the coordinator no longer names, but that still takes requests from the clients that know it.
+    pub(crate) former_leader: Option<ServerId>,
 }
 
 impl Advice {
     pub(crate) fn new(file: &str, blocker: Blocker, intervention: Intervention) -> Self {
-        Self { file: file.to_owned(), blocker, intervention, blocks_writes: false, promotes_outsider: false }
+        let file = file.to_owned();
+        Self { file, blocker, intervention, blocks_writes: false, promotes_outsider: false, former_leader: None }
     }
 
     /// The command that follows the advice.
@@ -173,6 +177,9 @@ impl Advice {
     pub fn reason(&self) -> String {
         let file = &self.file;
         let need = match self.blocker {
+            Blocker::NoLeader if let Some(server) = self.former_leader => {
+                format!("Unless their client already uses {server}, writes to {file} wait")
+            }
             Blocker::NoLeader | Blocker::NoQuorum(1) => format!("Writes to {file} wait"),
             Blocker::NoQuorum(needed) => format!("Writes to {file} need {needed} servers, and wait"),
             Blocker::Unreadable => format!("Reads of {file} wait"),

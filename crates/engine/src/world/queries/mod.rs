@@ -4,5 +4,5 @@ mod cluster;
 mod files;
 mod oracle;
 mod services;
-mod verdict;
+pub(super) mod verdict;
 pub(crate) mod waits;

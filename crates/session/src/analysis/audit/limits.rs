@@ -1,36 +1,45 @@
-//! The notes on what an audit leaves out.
+//! What an audit leaves out, and the notes on it.
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::replication::counted;
-use replicarium_engine::sim::Span;
-use replicarium_engine::text::shortened;
-use replicarium_engine::world::ledger::LedgerRow;
-use replicarium_engine::world::ledger::ROUTER_ASSUMPTION;
+use replicarium_engine::check::{Omission, Scope};
+use replicarium_engine::sim::{FileId, Span};
 use replicarium_engine::world::{OperationKind, OperationView, World};
 
 use super::clients::{ProbeClient, SEPARATE_LIMIT};
 use super::fault::Topology;
+use super::probe::Subjects;
 use crate::analysis::experiment::settling::{settling_limit, settling_time};
 use crate::session::Session;
 use crate::session::patience::{client_timeout, client_timeout_limit};
 
-/// Notes on the files and writes that the audit does not check.
-pub(super) fn unchecked(session: &Session, rows: &[LedgerRow]) -> Vec<String> {
-    let mut notes = Vec::new();
-    let acknowledged: BTreeSet<_> = rows.iter().filter(|row| row.acknowledged.is_some()).map(|row| row.file).collect();
-    let unacknowledged: Vec<_> = session.world.files().filter(|file| !acknowledged.contains(file)).collect();
-    if let Some(first) = unacknowledged.first() {
-        let files = counted(unacknowledged.len() as u64, "file");
-        let example = shortened(session.file_name(*first));
-        notes.push(format!("The audit leaves out {files} without an acknowledged write, such as {example}."));
-    }
+/// The kinds of fault that only a search tries.
+const OTHER_FAULTS: [&str; 3] = ["stalled disks", "corrupt copies", "wrong clocks"];
+
+/// `has_all_singles` is false if the limit has cut the list of single faults short.
+pub(super) fn scope(session: &Session, subjects: &Subjects, has_all_singles: bool) -> Scope {
+    let world = &session.world;
+    let probed: BTreeSet<_> = subjects.files.iter().map(|subject| subject.file).collect();
+    let exists = |file: &FileId| world.acknowledged(*file).is_none_or(|last| !last.deletes);
+    let files = world.files().filter(|file| !probed.contains(file)).filter(exists);
     let is_writing =
         |one: &OperationView| one.ended.is_none() && matches!(one.kind, OperationKind::Write | OperationKind::Delete);
-    if session.view().operations.iter().any(is_writing) {
-        notes.push("The audit does not check the writes whose clients are still waiting for an answer.".to_owned());
-    }
-    notes
+    let cases = [
+        ("writes that still wait for an answer", session.view().operations.iter().any(is_writing)),
+        ("some single faults", !has_all_singles),
+        ("some clients", separate_clients(world) > SEPARATE_LIMIT),
+    ];
+    let cases = cases.into_iter().filter(|(_, is_left_out)| *is_left_out);
+    files
+        .map(|file| Omission::File(session.file_name(file).to_owned()))
+        .chain(cases.map(|(cases, _)| Omission::Cases(cases.to_owned())))
+        .chain(subjects.services.first().map(|_| Omission::Router))
+        .chain(OTHER_FAULTS.map(Omission::Faults))
+        .collect()
+}
+
+fn separate_clients(world: &World) -> usize {
+    world.clients().filter(|client| ProbeClient::new(world, *client).is_separate).count()
 }
 
 /// The assumption on which the survival of a zone's loss may rest.
@@ -59,7 +68,7 @@ pub(super) fn shortcuts(world: &World) -> Vec<String> {
         let longest = seconds(longest);
         notes.push(format!("During the audit, clients time out after {limit} instead of the configured {longest}."));
     }
-    let separate = world.clients().filter(|client| ProbeClient::new(world, *client).is_separate).count();
+    let separate = separate_clients(world);
     if separate > SEPARATE_LIMIT {
         notes.push(format!(
             "{separate} clients have a cut link or a server of their own. Each case tests {SEPARATE_LIMIT} of them."
@@ -73,10 +82,8 @@ fn seconds(span: Span) -> String {
 }
 
 /// What the findings about services rest on.
-pub(super) fn services(world: &World) -> Vec<String> {
-    let services: Vec<_> = world.service_names().filter_map(|name| world.describe_service(name)).collect();
-    let router = (!services.is_empty()).then_some(ROUTER_ASSUMPTION);
-    let is_replaced = services.iter().any(|service| service.wanted.is_some());
-    let replacement = is_replaced.then_some("Services were called before any killed instance was replaced.");
-    router.into_iter().chain(replacement).map(str::to_owned).collect()
+pub(super) fn services(world: &World) -> Option<String> {
+    let mut services = world.service_names().filter_map(|name| world.describe_service(name));
+    let is_replaced = services.any(|service| service.wanted.is_some());
+    is_replaced.then(|| "Services were called before any killed instance was replaced.".to_owned())
 }

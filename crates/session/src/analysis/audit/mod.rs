@@ -36,6 +36,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use replicarium_engine::check::Scope;
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::World;
@@ -129,6 +130,7 @@ pub struct Audit {
     /// The single faults after which a running site gets no updates from another.
     stop_replication: Vec<Fault>,
     notes: Vec<String>,
+    scope: Scope,
     names: Names,
 }
 
@@ -159,6 +161,7 @@ impl Audit {
             faults.extend(retry::faults(&world));
             faults.truncate(settings.singles_limit);
         }
+        let has_all_singles = faults.len() < settings.singles_limit;
         let mut waiting: Vec<Case> = (0..faults.len()).map(|index| (index, None)).chain(pairs).collect();
         waiting.reverse();
         let subjects = Subjects::new(&world, settings.files_limit);
@@ -179,7 +182,7 @@ impl Audit {
         }
         notes.extend(limits::services(&world));
         let rows = world.ledger().rows;
-        notes.extend(limits::unchecked(session, &rows));
+        let scope = limits::scope(session, &subjects, has_all_singles);
         let total = waiting.len() + 1;
         let rehearsal = (!is_idle_only).then(|| Rehearsal::new(&world, in_flight::load(&world, &subjects)));
         let initial = InitialState { topology, subjects: Arc::new(subjects), rows };
@@ -198,6 +201,7 @@ impl Audit {
             deferred_losses: BTreeSet::new(),
             stop_replication: Vec::new(),
             notes,
+            scope,
             names: session.names(),
         }
     }
@@ -373,6 +377,7 @@ impl Audit {
             harmless.partition(|fault| self.stop_replication.contains(fault));
         let mut notes = self.notes.clone();
         notes.extend(replication::note(&splitting));
+        notes.push(self.scope.all_clear("Each fault was tried in a copy of the cluster"));
         let (survived, unsettled) = if let Some(reason) = self.why_none_is_survived() {
             notes.push(reason.to_owned());
             (Vec::new(), Vec::new())
@@ -398,6 +403,7 @@ impl Audit {
             pairs_tried,
             is_complete: self.already.is_some() && self.waiting.is_empty(),
             notes,
+            scope: self.scope.clone(),
         }
     }
 

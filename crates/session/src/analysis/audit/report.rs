@@ -1,8 +1,8 @@
 //! An audit's findings, as text and as data.
 
+use replicarium_engine::check::Scope;
 use replicarium_engine::sim::{ClientId, NodeId, Time};
 use replicarium_engine::text::listed;
-use replicarium_engine::world::ledger::ROUTER_ASSUMPTION;
 use serde::Serialize;
 
 use super::fault::Fault;
@@ -148,6 +148,9 @@ pub struct AuditFindings {
     pub is_complete: bool,
     /// Sentences about what was skipped, and why.
     pub notes: Vec<String>,
+    /// What it left out when it tried the single faults.
+    #[serde(skip)]
+    pub scope: Scope,
 }
 
 impl AuditFindings {
@@ -179,6 +182,8 @@ impl AuditFindings {
             Some(_) => "Requests fail even without a further fault. ",
             None => "",
         };
+        let place = if self.findings.iter().any(Finding::only_blocks_a_client) { " in the cluster itself" } else { "" };
+        let all_clear = self.scope.all_clear(&format!("The audit found no single point of failure{place}"));
         let found = match (worst_of(1), worst_of(2)) {
             (Some(Harm::LosesData), _) => "A single fault can lose acknowledged data.",
             (Some(_), Some(Harm::LosesData)) => {
@@ -192,15 +197,9 @@ impl AuditFindings {
             (None, None) if !self.is_complete || !self.unsettled.is_empty() => {
                 "The audit stopped before it had an answer."
             }
-            (None, None) if self.findings.iter().any(Finding::only_blocks_a_client) => {
-                "The audit found no single point of failure in the cluster itself."
-            }
-            (None, None) => "The audit found no single point of failure.",
+            (None, None) => &all_clear,
         };
-        let is_reassuring = self.is_complete && worst_of(1).is_none_or(|harm| harm == Harm::OverloadsService);
-        let router = self.notes.iter().find(|note| is_reassuring && *note == ROUTER_ASSUMPTION);
-        let router = router.map_or("", String::as_str);
-        let sentences = [already, found, client, router].map(str::trim);
+        let sentences = [already, found, client].map(str::trim);
         sentences.into_iter().filter(|sentence| !sentence.is_empty()).collect::<Vec<_>>().join(" ")
     }
 }

@@ -13,10 +13,11 @@ use replicarium_engine::world::{Command, Direction, World};
 
 use super::bound::DiskBound;
 use super::fault::InjectedFault;
-use super::origin::{Origin, Target};
+use super::origin::Origin;
 use super::role::Role;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::{SearchFault, SearchGoal};
+use super::targets::Target;
 
 /// The time for a new membership to reach the servers, after the timeouts have expired.
 const MEMBERSHIP_UNITS: u64 = 4;

@@ -9,12 +9,13 @@ use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::{Scenario, StepMoment, TEXT_LIMIT_CHARACTERS, TimedCommand, toml_string};
 
 use super::fault::is_counted;
-use super::origin::{Origin, Target};
+use super::origin::Origin;
 use super::remedy::RemedySearch;
 use super::script;
 use super::settings::{SearchError, SearchGoal};
 use super::shrink::Shrinker;
 use super::story::{self, CounterexampleStep};
+use super::targets::Target;
 use super::trial::{ReachedGoal, ScheduleRun};
 use crate::analysis::Step;
 use crate::analysis::experiment::recovery::{restoration, restored};

@@ -1,12 +1,13 @@
 //! What a search has tried.
 
+use replicarium_engine::check::Scope;
 use replicarium_engine::replication::counted;
 use replicarium_engine::text::{listed, shortened};
 
 use super::bound::DiskBound;
 use super::explorer::Explorer;
-use super::origin::OTHER_FILE;
 use super::settings::{SearchFault, SearchGoal};
+use super::targets::OTHER_FILE;
 
 /// What a search has tried.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,8 +41,10 @@ pub struct Coverage {
     pub cases_total: u64,
     /// How many random schedules it tried.
     pub walks: u64,
-    /// What it left out or changed, in sentences.
+    /// What it changed or assumed, in sentences.
     pub notes: Vec<String>,
+    /// The files, services and kinds of fault that it left out.
+    pub scope: Scope,
     pub(super) bound: Option<DiskBound>,
 }
 
@@ -62,6 +65,7 @@ impl Coverage {
             goals: origin.goals.clone(),
             kinds: origin.kinds.clone(),
             files,
+            scope: origin.scope.clone(),
             faults: origin.faults,
             lost_disks: origin.lost_disks,
             schedules,
@@ -113,7 +117,12 @@ impl Coverage {
         }
     }
 
-    /// One sentence that says which failures these schedules didn't show.
+    /// One sentence that says which failures these schedules didn't show, and what they left out.
+    #[must_use]
+    pub fn all_clear(&self) -> String {
+        self.nothing_found(&[])
+    }
+
     pub(super) fn nothing_found(&self, except: &[SearchGoal]) -> String {
         let nouns: Vec<&str> =
             self.goals.iter().filter(|goal| !except.contains(goal)).map(|goal| goal.noun()).collect();
@@ -122,7 +131,7 @@ impl Coverage {
             Some((only, [])) => (*only).to_owned(),
             Some((last, others)) => format!("{} or {last}", others.join(", ")),
         };
-        format!("No {nouns} was found in {}.", counted(self.schedules, "schedule"))
+        self.scope.all_clear(&format!("No {nouns} was found in {}", counted(self.schedules, "schedule")))
     }
 
     /// What the small cases cover, if there were any.

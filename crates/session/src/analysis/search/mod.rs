@@ -39,6 +39,7 @@ mod shrink;
 mod small;
 mod space;
 mod story;
+mod targets;
 mod trial;
 mod walk;
 

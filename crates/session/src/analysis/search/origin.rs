@@ -1,45 +1,18 @@
 //! The state from which every schedule of a search starts.
-//!
-//! The search uses one file of each replica group, from at most three groups. It prefers the files whose writes can be
-//! on the fewest disks, and skips those that are already lost or inconsistent. If no file is left, it writes one.
 
-use replicarium_consistency::Verdict as Linearizable;
-use replicarium_engine::check::Oracle as _;
+use replicarium_engine::check::{Omission, Oracle as _, Scope};
 use replicarium_engine::replication::{Property, ReadsForward};
-use replicarium_engine::sim::{Content, FileId, GroupId, ServerId, Span, ZoneId};
-use replicarium_engine::world::ledger::{ROUTER_ASSUMPTION, Verdict};
-use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, ServiceDescription, World};
+use replicarium_engine::sim::{GroupId, ServerId, Span, ZoneId};
+use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ServiceDescription, World};
 use replicarium_scenario::Scenario;
 
-use super::bound::DiskBound;
-use super::role::Roles;
 use super::settings::{SearchError, SearchFault, SearchGoal, SearchSettings};
-use crate::analysis::adjustable::wanted_copies;
+use super::targets::{self, Target};
 use crate::analysis::experiment::settling::{settling_limit, settling_time};
-use crate::session::patience::client_timeout;
 use crate::session::{HistoryRecorder, Session};
 
-/// The most files or services that a search uses.
-const TARGETS_LIMIT: usize = 3;
 /// The most calls per second that run throughout every schedule. More would leave no time for the schedules.
 const TRAFFIC_LIMIT: u32 = 500;
-/// The name of the file that the search writes if the run has none.
-const NEW_FILE: &str = "search.txt";
-/// The name of the second file of loads.
-pub(super) const OTHER_FILE: &str = "other.txt";
-
-/// A file or a service that clients use.
-#[derive(Clone, Debug)]
-pub(super) struct Target {
-    pub name: String,
-    /// None for a service.
-    pub file: Option<FileId>,
-    pub group: GroupId,
-    pub roles: Roles,
-    pub has_leader: bool,
-    /// Whether loads use [`OTHER_FILE`] too.
-    pub has_other_file: bool,
-}
 
 #[expect(clippy::struct_excessive_bools, reason = "they are independent settings")]
 pub(super) struct Origin {
@@ -75,8 +48,9 @@ pub(super) struct Origin {
     pub failover: Span,
     /// How long the cluster may take to recover.
     pub settling: Span,
-    /// What the search leaves out or changes, in sentences.
+    /// What the search changes or assumes, in sentences.
     pub notes: Vec<String>,
+    pub scope: Scope,
 }
 
 /// The first write of each file in a plan, for a run that has no file yet.
@@ -111,26 +85,12 @@ impl Origin {
                 "The traffic exceeds {TRAFFIC_LIMIT} calls per second, so it ran only when a service was judged."
             ));
         }
-        let names = choose_names(&mut session, settings.file.as_deref(), planned, &mut notes)?;
-        let mut targets: Vec<Target> = names.into_iter().filter_map(|name| Target::new(&session.world, name)).collect();
-        drop_equivalent(&session.world, &mut targets);
-        if settings.runs_experiments && targets.len() > TARGETS_LIMIT {
-            // The verdict must cover the file that is easiest to lose.
-            targets.sort_by_cached_key(|target| {
-                let bound = target.bound(&session.world);
-                bound.map_or((usize::MAX, 0), |bound| (bound.fatal_disks(), target.roles.members.len()))
-            });
-        }
-        targets.truncate(TARGETS_LIMIT);
-        // The one with the fewest copies is the most likely to fail.
-        targets.sort_by_key(|target| target.roles.members.len());
+        let (targets, omissions) = targets::choose(&mut session, settings, planned)?;
         let can_overload = targets.iter().any(|target| overloadable.contains(&target.name));
         if can_overload && settings.goals.contains(&SearchGoal::Overload) {
-            notes.push(format!(
-                "A service was allowed to be down while the faults lasted, but not overloaded. {ROUTER_ASSUMPTION}"
-            ));
+            notes.push("A service was allowed to be down while the faults lasted, but not overloaded.".to_owned());
         } else if targets.iter().any(|target| target.file.is_none()) {
-            notes.push(format!("A service only had to answer again once the faults had ended. {ROUTER_ASSUMPTION}"));
+            notes.push("A service only had to answer again once the faults had ended.".to_owned());
         }
         if !can_overload && settings.goals == [SearchGoal::Overload] {
             return Err(SearchError::NoCapacity);
@@ -139,11 +99,6 @@ impl Origin {
         history.read(&session, usize::MAX);
         history.retain(|file| targets.iter().any(|target| target.file == Some(file)));
         let world = &session.world;
-        // A new file on every server must be of the design that was asked about.
-        let is_free = settings.file.is_none() && world.group_named(OTHER_FILE).is_none();
-        for target in &mut targets {
-            target.has_other_file = is_free && target.group == MAIN_GROUP && target.file.is_some();
-        }
         let settles = settling_time(world) <= settling_limit(world);
         if !settles && settings.goals.contains(&SearchGoal::Outage) {
             notes.push("Outages were not checked, because the cluster's timeouts are too long to wait for.".to_owned());
@@ -162,6 +117,9 @@ impl Origin {
                 }
         };
         let kinds = possible_faults(world, settings, &targets)?;
+        let is_tried = |kind: &&SearchFault| settings.faults > 0 && kinds.contains(kind);
+        let untried = SearchFault::ALL.iter().filter(|kind| !is_tried(kind) && can_happen(**kind, world, &targets));
+        let scope = omissions.into_iter().chain(untried.map(|kind| Omission::Faults(kind.plural()))).collect();
         let has_traffic = services(world).any(|service| service.calls_per_second > 0);
         Ok(Self {
             goals: SearchGoal::ALL.iter().copied().filter(is_checked).collect(),
@@ -186,47 +144,8 @@ impl Origin {
             history,
             targets,
             notes,
+            scope,
             session,
-        })
-    }
-}
-
-impl Target {
-    /// A service has none.
-    pub(super) fn bound(&self, world: &World) -> Option<DiskBound> {
-        self.file.and_then(|_| DiskBound::new(world, &self.name, self.group, self.roles.members.len()))
-    }
-
-    /// The target for its other file, once that exists.
-    pub(super) fn other(&self, world: &World) -> Option<Self> {
-        let file = world.files().find(|file| self.has_other_file && world.file_name(*file) == OTHER_FILE)?;
-        Some(Self { name: OTHER_FILE.to_owned(), file: Some(file), ..self.clone() })
-    }
-
-    pub(super) fn new(world: &World, name: String) -> Option<Self> {
-        let group = world.group_named(&name)?;
-        let file = world.files().find(|file| world.file_name(*file) == name);
-        let status = world.group_status(group);
-        let holders = file.and_then(|file| world.describe(file)).into_iter().flat_map(|file| file.holders);
-        let mut members: Vec<ServerId> =
-            holders.filter(|holder| holder.is_member).map(|holder| holder.server).collect();
-        if members.is_empty() || world.fixed_servers(group).is_some() {
-            members = world.fixed_servers(group).map_or_else(|| world.servers().collect(), <[ServerId]>::to_vec);
-        }
-        // A service fails with its file, so faults hit the servers of both.
-        if world.describe_service(&name).is_some_and(|service| service.reads.is_some()) {
-            let mut of_file = world.servers_of_service(&name);
-            of_file.retain(|server| !members.contains(server));
-            members.extend(of_file);
-        }
-        let roles = Roles::new(members, status.and_then(|status| status.leader));
-        Some(Self {
-            name,
-            file,
-            group,
-            roles,
-            has_leader: world.description(group).has_leader(),
-            has_other_file: false,
         })
     }
 }
@@ -301,8 +220,7 @@ fn possible_faults(
     let kinds = settings.kinds.clone().unwrap_or_else(|| usual_faults(world, group));
     let is_possible = |kind: &SearchFault| match kind {
         SearchFault::DiskLoss | SearchFault::Rot => settings.lost_disks > 0,
-        SearchFault::Timeout => targets.iter().any(|target| world.description(target.group).has_elections()),
-        _ => true,
+        _ => can_happen(*kind, world, targets),
     };
     let chosen = SearchFault::ALL.iter().copied().filter(|kind| kinds.contains(kind));
     let (kinds, impossible): (Vec<SearchFault>, Vec<SearchFault>) = chosen.partition(is_possible);
@@ -312,98 +230,6 @@ fn possible_faults(
     Ok(kinds)
 }
 
-/// Each adjustable file has its own group, but those with the same protocol, servers and leader fail alike.
-fn drop_equivalent(world: &World, targets: &mut Vec<Target>) {
-    let mut seen = Vec::new();
-    targets.retain(|target| {
-        let Some(wanted) = target.file.and_then(|file| wanted_copies(world, file)) else { return true };
-        let key = (wanted, world.contract(target.group), target.roles.members.clone(), target.roles.leader);
-        let is_new = !seen.contains(&key);
-        seen.push(key);
-        is_new
-    });
-}
-
-/// A file or service of each group. It writes a file if there is none.
-fn choose_names(
-    session: &mut Session,
-    wanted: Option<&str>,
-    planned: &[(String, Placement)],
-    notes: &mut Vec<String>,
-) -> Result<Vec<String>, SearchError> {
-    let judged = session.consistency().report.keys;
-    let rows = session.world.ledger().rows;
-    let has_failed = |name: &str| {
-        rows.iter().any(|row| row.name == name && row.verdict == Verdict::LostAcknowledged)
-            || rows.iter().any(|row| {
-                row.name == name && session.site_difference(row.file).is_some_and(|one| one.has_same_updates)
-            })
-            || judged.iter().any(|key| key.key == name && matches!(key.verdict, Linearizable::No(_)))
-    };
-    let is_new = |name: &str| session.world.group_named(name).is_none();
-    if let Some(name) = wanted {
-        if has_failed(name) {
-            return Err(SearchError::AlreadyFailed(name.to_owned()));
-        }
-        if is_new(name) {
-            let unknown = || {
-                let services = session.settings().services.iter().map(|service| service.name.clone());
-                let known = rows.iter().map(|row| row.name.clone()).chain(services);
-                let known = known.chain(planned.first().map(|(name, _)| name.clone())).next();
-                SearchError::NoSuchFile(name.to_owned(), known)
-            };
-            let planned = planned.iter().find(|(planned, _)| planned == name);
-            let placement = planned.ok_or_else(unknown)?.1;
-            create(session, name, placement)?;
-        }
-        return Ok(vec![name.to_owned()]);
-    }
-    if rows.iter().any(|row| has_failed(&row.name)) {
-        notes.push("Files that were already lost or inconsistent were left out.".to_owned());
-    }
-    let files = rows.iter().filter(|row| row.acknowledged.is_some() && !has_failed(&row.name));
-    // No other file will ever use the group of a deleted adjustable file.
-    let files =
-        files.filter(|row| row.verdict != Verdict::Deleted || wanted_copies(&session.world, row.file).is_none());
-    let files = files.map(|row| &row.name);
-    let mut names = Vec::new();
-    let mut groups = Vec::new();
-    for name in files.chain(session.settings().services.iter().map(|service| &service.name)) {
-        let group = session.world.group_named(name);
-        if !groups.contains(&group) {
-            names.push(name.clone());
-            groups.push(group);
-        }
-    }
-    if names.is_empty() {
-        let factor = session.settings().clients.first().and_then(|client| client.replication_factor);
-        let usual = factor.map_or(Placement::EveryServer, |factor| Placement::Ring { factor });
-        let like_others = planned.first().map(|(_, placement)| *placement);
-        let like_others = like_others.or(session.scenario().files.first().map(|(.., placement)| *placement));
-        let unused = (1..=usize::MAX).map(numbered).find(|name| is_new(name)).unwrap_or_default();
-        let planned = planned.iter().find(|(name, _)| is_new(name)).cloned();
-        let (name, placement) = planned.unwrap_or((unused, like_others.unwrap_or(usual)));
-        create(session, &name, placement)?;
-        names.push(name);
-    }
-    Ok(names)
-}
-
-fn numbered(number: usize) -> String {
-    if number == 1 { NEW_FILE.to_owned() } else { format!("{number}-{NEW_FILE}") }
-}
-
-/// Writes a new file, and waits for the response.
-fn create(session: &mut Session, name: &str, placement: Placement) -> Result<(), SearchError> {
-    let write = Command::Write { file: name.to_owned(), content: Content::new(b"The first version.\n"), placement };
-    let written = session.apply(write).map_err(|error| SearchError::NoFile(error.to_string()))?;
-    let limit = session.now() + client_timeout(session.settings().clients.first());
-    let is_done =
-        |kind: &EventKind| matches!(kind, EventKind::OperationDone { operation, .. } if Some(*operation) == written);
-    session.run_until(limit, usize::MAX, is_done);
-    let world = &session.world;
-    if world.files().any(|file| world.file_name(file) == name) {
-        return Ok(());
-    }
-    Err(SearchError::NoFile("no server takes a write now; search from an earlier moment".to_owned()))
+fn can_happen(kind: SearchFault, world: &World, targets: &[Target]) -> bool {
+    kind != SearchFault::Timeout || targets.iter().any(|target| world.description(target.group).has_elections())
 }

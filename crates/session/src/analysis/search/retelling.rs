@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::{Span, Time};
 
-use super::origin::Target;
+use super::targets::Target;
 use super::{script, story};
 use crate::session::Session;
 

@@ -51,6 +51,11 @@ impl SearchGoal {
         self.sought().noun
     }
 
+    /// Whether it is about what the clients or the sites agree on.
+    pub(super) const fn is_inconsistency(self) -> bool {
+        matches!(self, Self::Linearizability | Self::Divergence)
+    }
+
     pub(super) const fn sought(self) -> &'static Sought {
         match self {
             Self::LostWrite => &loss::SOUGHT,

@@ -8,11 +8,12 @@
 use replicarium_engine::world::Direction;
 
 use super::fault::{ClientSide, InjectedFault, Peer};
-use super::origin::{Origin, Target};
+use super::origin::Origin;
 use super::race::Races;
 use super::role::Role;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
+use super::targets::Target;
 use super::trial::ScheduleRun;
 use super::{load, small, walk};
 use crate::analysis::experiment::moment::WritePhase;

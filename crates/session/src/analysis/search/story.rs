@@ -9,7 +9,7 @@ use replicarium_engine::text::turns_direction;
 use replicarium_engine::world::{Event, EventKind, OperationKind};
 use replicarium_scenario::{STEP_TEXT_LIMIT_CHARACTERS, STEPS_LIMIT, exact_span, toml_string};
 
-use super::origin::Target;
+use super::targets::Target;
 use crate::analysis::Step;
 use crate::analysis::experiment::moment::WritePhase;
 use crate::session::Session;

@@ -4,11 +4,12 @@
 use replicarium_engine::world::Direction;
 
 use super::fault::{ClientSide, InjectedFault, Peer};
-use super::origin::{Origin, Target};
+use super::origin::Origin;
 use super::random::Random;
 use super::role::Role;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
+use super::targets::Target;
 use crate::analysis::experiment::moment::WritePhase;
 
 const ROUNDS_MINIMUM: usize = 3;

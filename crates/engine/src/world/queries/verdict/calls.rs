@@ -15,6 +15,7 @@ use crate::replication::Copy;
 use crate::sim::{ClientId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use crate::world::engine::World;
 use crate::world::ledger::services::ServiceTrouble;
+use crate::world::requests::CLIENT;
 use crate::world::requests::operations::Source;
 use crate::world::view::service::ServiceDescription;
 
@@ -87,6 +88,24 @@ impl World {
         trials.into_iter().filter_map(CallTrial::into_trouble).collect()
     }
 
+    /// Sends two calls for each active instance in this copy of the world. Returns the instances that have served one.
+    pub(super) fn call_each_instance(&mut self, service: &ServiceDescription) -> Vec<ServerId> {
+        self.forget_calls();
+        let group = self.assessor().group_of(service.id);
+        let give_up = self.now + WAIT_LIMIT;
+        let mut answering = BTreeSet::new();
+        for _ in 0..2 * service.active.len() {
+            let call = self.start_call(CLIENT, service.id, group, Source::Traffic);
+            while self.is_pending(call) && self.now < give_up {
+                self.run_until_operations_end(give_up);
+            }
+            if self.trouble_of_call(call).is_none() {
+                answering.extend(self.call_view(call).and_then(|view| view.server));
+            }
+        }
+        answering.into_iter().collect()
+    }
+
     /// Returns the operations that the last step has ended.
     fn run_until_operations_end(&mut self, until: Time) -> Vec<OperationId> {
         while self.next_at().is_some_and(|at| at <= until) {
@@ -139,8 +158,18 @@ impl World {
     }
 
     /// Whether calls can fail by chance, or by a backlog that takes time to grow.
-    fn needs_long_sample(&self) -> bool {
-        self.has_impaired_link() || self.settings().service_time > Span::ZERO
+    fn needs_long_sample(&self, service: &ServiceDescription) -> bool {
+        self.has_impaired_link() || self.settings().service_time > Span::ZERO || self.may_fill_a_link(service)
+    }
+
+    /// Whether a service's answers, which carry its file, take more than half of a link's bandwidth.
+    fn may_fill_a_link(&self, service: &ServiceDescription) -> bool {
+        let Some(file) = service.reads else { return false };
+        let Some(group) = self.cluster.catalogue.group(file) else { return false };
+        let copies = self.cluster.servers.ids().filter_map(|server| self.cluster.copy_on_disk(server, group, file));
+        let size = copies.filter_map(|copy| copy.content.as_ref()).map(|content| content.bytes().len()).max();
+        let bytes_per_second = size.unwrap_or(0) as u64 * u64::from(service.calls_per_second);
+        2 * bytes_per_second > self.settings().network.bandwidth_bytes_per_second
     }
 }
 
@@ -161,7 +190,7 @@ impl CallTrial {
         Self {
             group,
             visitors,
-            sample: if world.needs_long_sample() { sample.max(Sample::Long) } else { sample },
+            sample: if world.needs_long_sample(&service) { sample.max(Sample::Long) } else { sample },
             phase: world.outage_for(visitors, group).map_or(Phase::OneAtATime, |outage| Phase::Ended(Some(outage))),
             open: BTreeMap::new(),
             sent: 0,

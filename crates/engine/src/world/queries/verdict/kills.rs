@@ -1,10 +1,12 @@
-//! Which servers a verdict kills, and what each kill does to the services.
+//! Kills servers in a copy of the world. The verdicts on services, both guides and the grader all use this trial.
 
 use std::collections::BTreeMap;
 
 use super::Troubles;
-use crate::check::CopyHealth;
-use crate::sim::{NodeId, ServerId};
+use super::calls::Sample;
+use crate::check::{CopyHealth, Omission, Scope};
+use crate::sim::{FileId, NodeId, ServerId};
+use crate::world::command::Command;
 use crate::world::engine::World;
 use crate::world::ledger::services::{ServiceVerdict, SinglePoint};
 use crate::world::requests::CLIENT;
@@ -12,6 +14,21 @@ use crate::world::view::service::ServiceDescription;
 
 /// A service with more servers has only one of each role killed, or up to this many if that one matters.
 const EXHAUSTIVE_LIMIT: usize = 16;
+
+/// A copy of the world in which some servers were killed at once, and a failover has had its time. No instance is replaced.
+pub struct KillTrial(World);
+
+impl KillTrial {
+    /// Whether the servers that are left still have a file's latest data.
+    #[must_use]
+    pub fn keeps(&self, file: FileId) -> bool {
+        self.0.assessor().present_verdict(file).is_intact()
+    }
+
+    pub(super) fn troubles(mut self) -> Troubles {
+        self.0.lasting_troubles(CLIENT, Sample::Short)
+    }
+}
 
 /// What a server is to a service. The kills of two servers in the same role have the same result.
 #[derive(PartialEq, Eq)]
@@ -31,9 +48,7 @@ struct Role {
 
 /// The results of the kills for one service.
 pub(super) struct TriedKills {
-    pub servers: Vec<ServerId>,
-    /// Whether those are all its servers.
-    pub is_exhaustive: bool,
+    pub scope: Scope,
     pub single_points: Vec<SinglePoint>,
 }
 
@@ -63,16 +78,34 @@ impl<'a> KillTrials<'a> {
         }
         servers.sort_unstable();
         let single_points = servers.iter().filter_map(|server| self.single_point(&service.name, *server)).collect();
-        TriedKills { is_exhaustive: servers.len() == all.len(), servers, single_points }
+        let mut scope = Scope::server_kills();
+        if servers.len() < all.len() {
+            scope = scope.without(Omission::Cases("servers in the same role as a tested one".to_owned()));
+        }
+        TriedKills { scope, single_points }
     }
 
     fn single_point(&mut self, name: &str, server: ServerId) -> Option<SinglePoint> {
-        let troubles = self.troubles.entry(server).or_insert_with(|| self.world.troubles_after_kill(server));
+        let troubles = self.troubles.entry(server).or_insert_with(|| self.world.try_kills(&[server]).troubles());
         Some(SinglePoint { server, trouble: troubles.get(name)?.clone() })
     }
 }
 
 impl World {
+    /// Kills these servers at once in a copy of the world.
+    #[must_use]
+    pub fn try_kills(&self, servers: &[ServerId]) -> KillTrial {
+        let mut trial = self.trial();
+        // A write could bring back a file that the kills destroy.
+        trial.silence_writers();
+        for &server in servers {
+            // A kill is refused only if its server is gone already.
+            trial.apply(Command::Kill { server }).ok();
+        }
+        trial.wait_for_failover();
+        KillTrial(trial)
+    }
+
     /// Groups the servers that have the same role.
     fn by_role(&self, service: &ServiceDescription, servers: &[ServerId]) -> Vec<Vec<ServerId>> {
         let cluster = &self.cluster;

@@ -11,10 +11,11 @@ mod sentences;
 use std::collections::BTreeMap;
 
 use self::calls::Sample;
+pub use self::kills::KillTrial;
 use self::kills::KillTrials;
+use crate::check::Scope;
 use crate::replication::Epoch;
 use crate::sim::{ClientId, ServerId, Span};
-use crate::world::command::Command;
 use crate::world::engine::World;
 use crate::world::ledger::services::{ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint};
 use crate::world::requests::CLIENT;
@@ -48,6 +49,18 @@ impl World {
         trial.lasting_troubles(CLIENT, Sample::Short).remove(name)
     }
 
+    /// The instances that answer a call with the service's file now. It sends the calls in a copy of the world.
+    #[must_use]
+    pub fn answering_instances(&self, service: &ServiceDescription) -> Vec<ServerId> {
+        self.trial().call_each_instance(service)
+    }
+
+    /// How long the busiest link needs to send the messages that wait for it.
+    #[must_use]
+    pub fn longest_backlog(&self) -> Span {
+        self.cluster.network.longest_backlog(self.now)
+    }
+
     /// Whether a service is so new that none of its instances has learned its role.
     #[must_use]
     pub fn is_service_starting(&self, name: &str) -> bool {
@@ -75,7 +88,7 @@ impl World {
         if self.cluster.servers.get(server).is_none() || self.cluster.is_killed(server) {
             return None;
         }
-        Some(SinglePoint { server, trouble: self.troubles_after_kill(server).remove(name)? })
+        Some(SinglePoint { server, trouble: self.try_kills(&[server]).troubles().remove(name)? })
     }
 
     /// Each service's line in the ledger. One trial of a kill serves them all.
@@ -133,6 +146,7 @@ impl World {
             reason: sentences.join(" "),
             advice,
             recovery: Some(plan),
+            scope: Scope::server_kills(),
             single_points,
         }
     }
@@ -148,6 +162,7 @@ impl World {
             reason: self.working_sentences(service, verdict, &tried, &advice).join(" "),
             advice: advice.into_iter().next(),
             recovery: None,
+            scope: tried.scope,
             single_points: tried.single_points,
         }
     }
@@ -185,15 +200,6 @@ impl World {
 
     fn has_impaired_link(&self) -> bool {
         self.cluster.network.qualities().next().is_some()
-    }
-
-    fn troubles_after_kill(&self, server: ServerId) -> Troubles {
-        let mut trial = self.trial();
-        // A write could bring back a file that the kill destroys.
-        trial.silence_writers();
-        trial.apply(Command::Kill { server }).expect("a server that has not been killed can be");
-        trial.wait_for_failover();
-        trial.lasting_troubles(CLIENT, Sample::Short)
     }
 
     /// A copy of the world in which no instance is replaced.

@@ -3,11 +3,9 @@
 use super::kills::TriedKills;
 use crate::client::Outcome;
 use crate::sim::ServerId;
-use crate::text::{listed, listed_with};
+use crate::text::listed_with;
 use crate::world::engine::World;
-use crate::world::ledger::services::{
-    ROUTER_ASSUMPTION, RecoveryStep, ServiceRecovery, ServiceTrouble, ServiceVerdict, SinglePoint,
-};
+use crate::world::ledger::services::{RecoveryStep, ServiceRecovery, ServiceTrouble, ServiceVerdict, SinglePoint};
 use crate::world::membership::advice::{Advice, Blocker, Intervention};
 use crate::world::view::service::ServiceDescription;
 
@@ -75,7 +73,7 @@ impl World {
     ) -> Vec<String> {
         let mut sentences = vec![format!("{} is {verdict}.", service.name)];
         if verdict == ServiceVerdict::Up {
-            sentences.push(survived(kills));
+            sentences.push(kills.scope.all_clear("It answers again after the kill of any one server"));
         }
         sentences.extend(self.shortfall(service));
         sentences.extend(self.recent_failures(service));
@@ -86,9 +84,6 @@ impl World {
         let steps = advice.chunk_by(|one, next| one == next).enumerate();
         sentences.extend(steps.map(|(index, repeats)| instruction(index, &repeats[0], repeats.len())));
         sentences.extend(consequences(&kills.single_points, ServiceVerdict::Overloaded));
-        if verdict == ServiceVerdict::Up {
-            sentences.push(format!("{ROUTER_ASSUMPTION} A failure of the coordinator was not tried."));
-        }
         sentences
     }
 
@@ -145,20 +140,6 @@ fn in_turn(index: usize, imperative: &str) -> String {
     }
     let (initial, rest) = imperative.split_at(1);
     format!("Then {}{rest}.", initial.to_lowercase())
-}
-
-fn survived(kills: &TriedKills) -> String {
-    if kills.is_exhaustive {
-        return "It answers again after the kill of any one server, once that is noticed.".to_owned();
-    }
-    format!(
-        "It answers again after the kill of {}, once that is noticed. Each of its other servers has the same role as \
-         one of those.",
-        match &kills.servers[..] {
-            [one] => one.to_string(),
-            several => format!("any one of {}", listed(several)),
-        }
-    )
 }
 
 fn needed_instances(service: &ServiceDescription, trouble: &ServiceTrouble) -> Option<String> {

@@ -8,9 +8,10 @@ use replicarium_engine::world::ledger::Verdict;
 use super::requests::{Request, Verb};
 use super::{Phase, ReachedGoal, SHORT_WAIT_UNITS, ScheduleRun};
 use crate::analysis::experiment::moment::WritePhase;
-use crate::analysis::search::origin::{OTHER_FILE, Origin, Target};
+use crate::analysis::search::origin::Origin;
 use crate::analysis::search::schedule::{ScheduleEnd, ScheduledWait, TargetFile};
 use crate::analysis::search::settings::SearchGoal;
+use crate::analysis::search::targets::{OTHER_FILE, Target};
 use crate::analysis::why::troubles::anomaly::Anomaly;
 use crate::session::JudgedHistory;
 
@@ -132,7 +133,7 @@ impl ScheduleRun {
     }
 
     fn sites_differ(&self, origin: &Origin, target: &Target) -> bool {
-        let is_wanted = origin.goals.contains(&SearchGoal::Divergence);
+        let is_wanted = origin.goals.contains(&SearchGoal::Divergence) && !target.is_inconsistent;
         is_wanted && target.file.is_some_and(|file| self.session.site_difference(file).is_some())
     }
 
@@ -182,7 +183,7 @@ impl ScheduleRun {
                 let mut recorder = origin.history.clone();
                 recorder.read(session, usize::MAX);
                 let judged = JudgedHistory::new(recorder.finish(session, &|client| client.to_string()));
-                failed(&|target| Anomaly::is_proved(&judged.report, &target.name))
+                failed(&|target| !target.is_inconsistent && Anomaly::is_proved(&judged.report, &target.name))
             }
             SearchGoal::Outage => {
                 let request = self.requests.iter().find(|request| Some(request.operation) == failed_probe);

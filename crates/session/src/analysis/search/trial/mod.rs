@@ -14,10 +14,11 @@ use self::ending::Probe;
 use self::requests::{Request, Verb};
 use self::waiting::ActiveWait;
 use super::fault::{Cluster, Fate, InjectedFault, destroys_data, is_counted};
-use super::origin::{Origin, Target};
+use super::origin::Origin;
 use super::role::Roles;
 use super::schedule::{Decision, Schedule, ScheduledWait, TargetFile};
 use super::settings::{SearchFault, SearchGoal};
+use super::targets::Target;
 use crate::analysis::experiment::NOTES;
 use crate::session::Session;
 

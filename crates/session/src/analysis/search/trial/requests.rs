@@ -5,9 +5,9 @@ use replicarium_engine::sim::{Content, OperationId, ServerId};
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 
 use super::ScheduleRun;
-use crate::analysis::search::origin::{OTHER_FILE, Target};
 use crate::analysis::search::role::Role;
 use crate::analysis::search::schedule::TargetFile;
+use crate::analysis::search::targets::{OTHER_FILE, Target};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Verb {

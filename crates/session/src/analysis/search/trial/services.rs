@@ -4,8 +4,9 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::world::ledger::ServiceVerdict;
 
 use super::{SHORT_WAIT_UNITS, ScheduleRun};
-use crate::analysis::search::origin::{Origin, Target};
+use crate::analysis::search::origin::Origin;
 use crate::analysis::search::settings::SearchGoal;
+use crate::analysis::search::targets::Target;
 use crate::session::Session;
 
 /// A run as it would continue without its next repairs, in which its service is overloaded.

@@ -6,8 +6,9 @@ use replicarium_engine::world::EventKind;
 use super::requests::Request;
 use super::{SHORT_WAIT_UNITS, STEP_WAIT_UNITS, ScheduleRun, steps};
 use crate::analysis::experiment::moment::WritePhase;
-use crate::analysis::search::origin::{Origin, Target};
+use crate::analysis::search::origin::Origin;
 use crate::analysis::search::schedule::ScheduledWait;
+use crate::analysis::search::targets::Target;
 use crate::analysis::why::troubles::ending::ended;
 
 /// The number of world steps between chances to yield.
