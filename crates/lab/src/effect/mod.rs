@@ -50,6 +50,8 @@ pub(crate) enum Effect {
     },
     /// Lets *Undo* take back the commands that were given in the simple view.
     MakeAttemptUndoable,
+    /// Pauses a run that plays, until the user's next command.
+    PauseUntilCommand,
     /// Returns to the lab's own runs.
     EndAttempt,
     /// Starts a run with another policy, and shows the message.

@@ -22,6 +22,8 @@ const RESULT_WITHIN_SECONDS: u32 = 12;
 
 pub(crate) struct Playback {
     is_playing: bool,
+    /// Whether the user's next command ends the pause.
+    awaits_command: bool,
     /// An index into [`SPEEDS`].
     speed: usize,
     clock: FrameClock,
@@ -30,7 +32,7 @@ pub(crate) struct Playback {
 
 impl Playback {
     pub(crate) fn new(is_playing: bool, speed: usize) -> Self {
-        Self { is_playing, speed, clock: FrameClock::default(), stepper: Stepper::default() }
+        Self { is_playing, awaits_command: false, speed, clock: FrameClock::default(), stepper: Stepper::default() }
     }
 
     pub(crate) fn is_playing(&self) -> bool {
@@ -97,10 +99,18 @@ impl Playback {
             out.schedule_save();
         }
         self.is_playing = is_playing;
+        self.awaits_command = false;
         self.clock.reset();
         if !is_playing {
             out.push(Effect::Refresh);
         }
+    }
+
+    /// An undo shows the moment before an action, so that the user can take another there.
+    pub(crate) fn pause_until_command(&mut self, out: &mut Effects) {
+        let was_playing = self.is_playing || self.awaits_command;
+        self.set_playing(false, out);
+        self.awaits_command = was_playing;
     }
 
     fn set_speed(&mut self, speed: usize, out: &mut Effects) {
@@ -143,6 +153,9 @@ impl Playback {
 
     /// Shows the result of the user's commands at once, or says why an operation has none yet.
     pub(crate) fn show_commands(&mut self, has_operations: bool, out: &mut Effects) {
+        if self.awaits_command {
+            self.set_playing(true, out);
+        }
         self.clock.hurry();
         out.push(Effect::Refresh);
         if has_operations && !self.is_playing {

@@ -39,6 +39,7 @@ impl Lab {
                 self.refresh(due);
             }
             Effect::RunReplaced => self.run_replaced(out),
+            Effect::PauseUntilCommand => self.playback.pause_until_command(out),
             Effect::Forked => self.monitor.reset_timeline(session),
             Effect::CommandsApplied(operations) => {
                 self.playback.show_commands(!operations.is_empty(), out);
@@ -86,7 +87,7 @@ impl Lab {
             Some(View::Table) => true,
             Some(View::Stage) => false,
             Some(View::SpaceTime) | None => match self.course.opened() {
-                Some(opened) => opened.exercise.lesson_plan().is_ok_and(|plan| plan.details.shows_table),
+                Some(opened) => opened.exercise.plan.details.shows_table,
                 None => !self.story.is_authored() || !needs_stage(self.runs.session()),
             },
         };

@@ -5,7 +5,7 @@ use replicarium_engine::world::Command;
 use replicarium_table::backup_task::{BackupQuestion, BackupTask};
 
 use crate::act::spacetime::View;
-use crate::act::{Act, BranchAct, Dialog, RestartAct};
+use crate::act::{Act, BranchAct, Dialog, PlaybackAct, RestartAct};
 use crate::playground::lab::Lab;
 
 #[test]
@@ -67,4 +67,17 @@ fn no_frame_runs_the_trials_of_a_verdict() {
     }
     assert!(tried_at(&lab) > at_kill);
     assert!(lab.monitor.snapshot().verdicts.are_current(lab.runs.session()));
+}
+
+#[test]
+fn the_command_after_an_undo_resumes_only_a_run_that_was_playing() {
+    for was_playing in [true, false] {
+        let mut lab = Lab::with_scenario("at-work");
+        lab.press(if was_playing { PlaybackAct::Play } else { PlaybackAct::Pause });
+        lab.kill(1);
+        lab.send(Act::Branch(BranchAct::Undo));
+        assert!(!lab.playback.is_playing());
+        lab.kill(2);
+        assert_eq!(lab.playback.is_playing(), was_playing);
+    }
 }
