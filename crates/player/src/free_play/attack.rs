@@ -7,7 +7,6 @@ use std::rc::Rc;
 use replicarium_session::Session;
 use replicarium_session::analysis::Progress;
 use replicarium_table::Table;
-use replicarium_table::advice::{Advice, Step};
 use replicarium_table::claim::{AttackFact, TableClaim};
 use replicarium_table::grid::{Grid, is_drawn, view_without_traffic};
 use replicarium_table::monitor::Monitor;
@@ -16,6 +15,8 @@ use replicarium_table::trial::{Fix, ShownTrials};
 use super::FreePlay;
 use super::attack_playback::Playback;
 use super::guide::LaterSteps;
+use super::mode::Mode;
+use crate::free_play::step::{Advice, Step};
 use crate::search::attack::{Attack, Finding, Order};
 use crate::search::report::Report;
 
@@ -29,7 +30,7 @@ enum Phase {
         playback: Box<Playback>,
     },
     NothingFound {
-        sentence: String,
+        fact: AttackFact,
         can_kill_more: bool,
     },
 }
@@ -91,7 +92,7 @@ impl AttackRun {
         let is_after_fix_of_loss = self.order.repeated.is_some() && self.saved_service.is_none();
         let fact = match &self.phase {
             Phase::Fixing | Phase::Searching(_) => AttackFact::Searching,
-            Phase::NothingFound { sentence, .. } => AttackFact::NothingFound(sentence.clone()),
+            Phase::NothingFound { fact, .. } => fact.clone(),
             Phase::Playing { attack, playback } => {
                 match (attack.steps.get(playback.step()), attack.stoppage(), &self.saved_service) {
                     (Some(shown), ..) => {
@@ -190,56 +191,54 @@ const NOT_BEGUN: Phase = Phase::Searching(Progress { done: 0, total: 0 });
 impl FreePlay {
     /// Lets the cluster come to rest, and attacks it there.
     pub(crate) fn begin_attack(&mut self, kills: usize) {
-        self.attack = None;
-        self.trial_run = None;
-        self.kill_test = None;
+        self.mode = Mode::OwnCluster;
         self.seek_share(1.0);
         self.announcer.restart();
-        self.attack = Some(AttackRun::new(Order { kills, repeated: None }, NOT_BEGUN));
+        self.mode = Mode::Attack(Box::new(AttackRun::new(Order { kills, repeated: None }, NOT_BEGUN)));
         self.show_jump();
     }
 
     pub(crate) fn end_attack(&mut self) {
-        let was_testing = self.kill_test.take().is_some();
-        if self.attack.take().is_some() || was_testing {
+        if matches!(self.mode, Mode::Attack(_) | Mode::KillTest(_) | Mode::Acks(_)) {
+            self.mode = Mode::OwnCluster;
             self.show_jump();
         }
     }
 
     pub(crate) fn shows_attack(&self) -> bool {
-        self.attack.as_ref().is_some_and(AttackRun::is_shown)
+        self.mode.attack().is_some_and(AttackRun::is_shown)
     }
 
     pub(crate) fn attack_report(&self) -> Option<&Report> {
-        self.attack.as_ref().filter(|run| !run.is_playing())?.report.as_ref()
+        self.mode.attack().filter(|run| !run.is_playing())?.report.as_ref()
     }
 
     /// The cost of the offered fix, if the caption has no room for it.
     pub(crate) fn cost_beside_offer(&self) -> Option<&str> {
-        let FixState::Found(fix) = &self.attack.as_ref()?.fix else { return None };
-        let advice = &self.picture.table.advice;
+        let FixState::Found(fix) = &self.mode.attack()?.fix else { return None };
+        let advice = &self.picture.advice;
         let is_offered = advice.offer.as_ref().is_some_and(|offer| offer.step == Step::Fix);
         (is_offered && !advice.text.contains(&fix.cost)).then_some(&fix.cost)
     }
 
     #[cfg(test)]
     pub(crate) fn shown_attack(&self) -> Option<&Attack> {
-        let Phase::Playing { attack, .. } = &self.attack.as_ref()?.phase else { return None };
+        let Phase::Playing { attack, .. } = &self.mode.attack()?.phase else { return None };
         Some(attack)
     }
 
     pub(crate) fn awaits_attacker(&self) -> bool {
-        self.attack.as_ref().is_some_and(|run| run.is_shown() && !run.is_ordered)
+        self.mode.attack().is_some_and(|run| run.is_shown() && !run.is_ordered)
     }
 
     pub(crate) fn take_order(&mut self) -> Option<Order> {
-        let run = self.attack.as_mut().filter(|run| run.is_shown() && !run.is_ordered)?;
+        let run = self.mode.attack_mut().filter(|run| run.is_shown() && !run.is_ordered)?;
         run.is_ordered = true;
         Some(run.order.clone())
     }
 
     pub(crate) fn show_finding(&mut self, finding: Finding) {
-        let Some(run) = &mut self.attack else { return };
+        let Some(run) = self.mode.attack_mut() else { return };
         match finding {
             Finding::Progress(progress) if matches!(run.phase, Phase::Searching(_)) => {
                 run.phase = Phase::Searching(progress);
@@ -255,8 +254,8 @@ impl FreePlay {
                 run.fix = FixState::Found(fix);
                 run.report.iter_mut().for_each(|report| report.confirmation = Some(confirmation.clone()));
             }
-            Finding::Nothing { sentence, can_kill_more, report } => {
-                run.phase = Phase::NothingFound { sentence, can_kill_more };
+            Finding::Nothing { fact, can_kill_more, report } => {
+                run.phase = Phase::NothingFound { fact, can_kill_more };
                 run.report = report;
             }
         }
@@ -266,7 +265,7 @@ impl FreePlay {
     /// Applies the fix as one action, which *Undo* takes back.
     pub(crate) fn fix_attack(&mut self) -> Result<(), String> {
         let Some(AttackRun { order, phase: Phase::Playing { attack, .. }, fix: FixState::Found(fix), .. }) =
-            self.attack.clone()
+            self.mode.attack().cloned()
         else {
             return Ok(());
         };
@@ -275,7 +274,7 @@ impl FreePlay {
         if attack.losses.is_empty() {
             again.saved_service = attack.stoppage().map(|stoppage| stoppage.service.clone());
         }
-        self.attack = Some(again);
+        self.mode = Mode::Attack(Box::new(again));
         self.show_jump();
         Ok(())
     }
@@ -283,7 +282,7 @@ impl FreePlay {
     /// Repeats the attack once its fix is complete. Returns whether it has just done so.
     pub(super) fn attack_after_fix(&mut self) -> bool {
         let is_over = self.is_over();
-        let Some(run) = self.attack.as_mut().filter(|run| is_over && !run.is_shown()) else { return false };
+        let Some(run) = self.mode.attack_mut().filter(|run| is_over && !run.is_shown()) else { return false };
         run.phase = NOT_BEGUN;
         self.show_jump();
         true

@@ -41,7 +41,8 @@ fn state(caption: &mut Caption, verdict: &Verdict, verdicts: &Verdicts) {
             caption.say(&format!("{subject} is starting."));
             return;
         }
-        Some(Outage::LacksFile) => "is down, because it can't read its file".to_owned(),
+        _ if verdict.is_partly_down() => "is partly down, because some instances can't read its file".to_owned(),
+        Some(Outage::LacksFile { .. }) => "is down, because it can't read its file".to_owned(),
         Some(Outage::CutOff(servers)) => {
             format!("is down for its visitors, who can't reach {}", list(servers, 3, "servers"))
         }

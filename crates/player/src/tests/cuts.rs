@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium_engine::sim::{NodeId, ServerId, Span};
-use replicarium_engine::world::{Command, Direction};
+use replicarium_engine::sim::{ClientId, Content, NodeId, ServerId, Span};
+use replicarium_engine::world::{Command, Direction, FileRequest, Placement};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_table::Overview;
@@ -81,4 +81,23 @@ fn an_instance_without_a_copy_has_a_lane_to_the_one_that_it_reads() {
         Overview::from_session(&session).table.grid.lanes_of_services(),
         [lane(CLIENT, S3), lane(S1, S3)].into()
     );
+}
+
+#[test]
+fn a_server_that_is_cut_off_with_the_client_keeps_its_wire_and_is_named_as_the_holder() {
+    let mut session = cluster("protocol = { name = 'quorum', write_quorum = 1 }");
+    let partition = Command::Partition { side: vec![S1, CLIENT], direction: Direction::Both };
+    let request = FileRequest::Write {
+        file: "a.txt".to_owned(),
+        content: Content::new(b"Eggs"),
+        placement: Placement::EveryServer,
+    };
+    let write = Command::ByClient { client: ClientId(1), via: Some(ServerId(1)), request };
+    for command in [partition, write] {
+        session.apply(command).unwrap();
+        session.advance(session.now() + Span::from_millis(1_000));
+    }
+    let overview = Overview::from_session(&session);
+    assert_eq!(overview.caption.text(), "The write is acknowledged. The latest a.txt is only on S1.");
+    assert_eq!(overview.table.grid.lanes, Some([lane(CLIENT, S1)].into()));
 }

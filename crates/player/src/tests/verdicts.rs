@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span};
+use replicarium_engine::sim::{ClientId, Content, NodeId, ServerId, Span};
 use replicarium_engine::world::ledger::ServiceVerdict;
-use replicarium_engine::world::{Command, Direction};
+use replicarium_engine::world::{Command, Direction, Placement};
 use replicarium_scenario::{Scenario, command_from_line};
 use replicarium_session::Session;
 use replicarium_table::Overview;
@@ -119,13 +119,28 @@ fn a_standby_is_no_relief_while_nothing_would_promote_it() {
 }
 
 #[test]
-fn a_write_tries_no_verdict_again_and_a_fault_does() {
-    let mut session = website("", "instances = 2\ntraffic = 30");
-    let first = Verdicts::new(&session, &session.view());
-    let write = command_from_line("write a.txt Changed", 0, ClientId(1)).unwrap();
-    for (command, is_tried) in [(write, false), (Command::Crash { server: ServerId(3) }, true)] {
+fn a_verdict_is_kept_only_across_a_write_of_the_same_size() {
+    let write = |text| command_from_line(&format!("write a.txt {text}"), 0, ClientId(1)).unwrap();
+    for (command, is_kept) in
+        [(write("Hallo"), true), (write("Changed"), false), (Command::Crash { server: ServerId(3) }, false)]
+    {
+        let mut session = website("", "instances = 2\ntraffic = 30");
+        let first = Verdicts::new(&session, &session.view());
         session.apply(command).unwrap();
         session.advance(session.now() + Span::from_millis(100));
-        assert_eq!(first.updated(&session, &session.view()).tried_at() != first.tried_at(), is_tried);
+        assert_eq!(first.updated(&session, &session.view()).tried_at() == first.tried_at(), is_kept);
     }
+}
+
+#[test]
+fn a_file_whose_answers_overfill_the_link_stops_the_website_before_any_call_fails() {
+    let mut session = website("", "instances = 1\ntraffic = 90");
+    let content = Content::new(&vec![b'x'; 1_450_000]);
+    session.apply(Command::Write { file: "a.txt".to_owned(), content, placement: Placement::EveryServer }).unwrap();
+    session.advance(session.now() + Span::from_millis(100));
+    let failed = |session: &Session| session.metrics().calls.refused + session.metrics().calls.unknown;
+    assert_eq!(failed(&session), 0);
+    assert!(Verdicts::new(&session, &session.view()).get("website").unwrap().is_down());
+    session.advance(session.now() + Span::from_millis(30_000));
+    assert!(failed(&session) > 0);
 }

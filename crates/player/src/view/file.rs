@@ -5,10 +5,11 @@ use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::{DataType, Property};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{Command, FILE_NAME_LIMIT, FileRequest, Placement, ReadFrom, ServerStatus, View};
+use replicarium_engine::world::{Command, FILE_NAME_LIMIT, FileRequest, Placement, ReadFrom, View};
 use replicarium_session::Session;
 use replicarium_stage::export::download;
 use replicarium_table::grid::Grid;
+use replicarium_table::grid::row::{CellState, Status};
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
@@ -128,10 +129,16 @@ impl Opened {
         let holder = view.servers.iter().find(|one| one.id == server);
         let copy = holder.and_then(|holder| holder.copies.iter().find(|copy| copy.file == file));
         let is_shard = session.describe(file).is_some_and(|file| file.protocol.splits_files());
+        let own_grid = Grid::new(session, view);
+        let row = own_grid.row(session.file_name(file));
+        let mut cells = row.iter().flat_map(|row| &row.cells);
+        let is_gone = cells.any(|cell| cell.server == server && cell.state == CellState::Gone);
+        let is_unstored = !is_gone && row.is_some_and(|row| row.status == Status::NotStored);
+        let failed_write = view.operations.iter().rfind(|one| is_unstored && one.file == file);
+        let unstored_text = failed_write.and_then(|write| editable_text(session.written_by(write.id)?));
         let state = match copy {
-            None if holder.is_some_and(|holder| holder.status == ServerStatus::Killed) => {
-                format!("{server} lost its copy with its disk.")
-            }
+            None if is_unstored => "Its write failed, so no server has this file.".to_owned(),
+            None if is_gone => format!("{server} lost its copy with its disk."),
             None => format!("{server} has no copy."),
             Some(_) if is_shard => format!("{server} has only one shard of this file."),
             Some(copy) => {
@@ -154,10 +161,10 @@ impl Opened {
         let content = if is_shard { None } else { copy.map(|copy| copy.content.clone()) };
         Self {
             name: session.file_name(file).to_owned(),
-            text: content.as_ref().map_or_else(|| grid.is_some().then(String::new), editable_text),
+            text: content.as_ref().map_or_else(|| grid.map(|_| unstored_text.unwrap_or_default()), editable_text),
             content,
             existing: Vec::new(),
-            state: Some(session.named(format!("{state} {reason}{scaled}"))),
+            state: Some(session.named(format!("{state} {reason}{scaled}").trim_end().to_owned())),
             site,
             no_room: None,
             can_delete: grid.is_some() || session.describe(file).is_some_and(|file| file.wanted.is_some()),
@@ -298,5 +305,34 @@ fn deletions(opened: &Opened, act: &Callback<Action>) -> Html {
             }
             <button data-testid="file-delete" onclick={give(Command::Delete { file: opened.name.clone() })}>{ "Delete the file" }</button>
         </form>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replicarium_engine::sim::Span;
+    use replicarium_scenario::Scenario;
+
+    use super::*;
+
+    #[test]
+    fn a_killed_server_has_lost_only_the_files_that_it_had() {
+        let mut session = Session::new(&Arc::new(Scenario::free_play()), 61);
+        let kills = [1, 2, 3].map(|number| Command::Kill { server: ServerId(number) });
+        let placement = Placement::EveryServer.adjustable();
+        let write = Command::Write { file: "letter.txt".to_owned(), content: Content::new(b"Dear Bob"), placement };
+        for command in [Command::EndPlan].into_iter().chain(kills).chain([write]) {
+            session.apply(command).unwrap();
+        }
+        session.advance(session.now() + Span::from_millis(5_000));
+        let view = session.view();
+        let on_first_server =
+            |name| Opened::copy(&session, &view, ServerId(1), Grid::now(&session).row(name).unwrap().file);
+        assert!(on_first_server("draft.txt").state.unwrap().starts_with("S1 lost its copy"));
+        let letter = on_first_server("letter.txt");
+        assert!(letter.state.unwrap().starts_with("Its write failed, so no server has this file."));
+        assert_eq!(letter.text.as_deref(), Some("Dear Bob"));
     }
 }

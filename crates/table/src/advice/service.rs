@@ -14,8 +14,6 @@ use crate::grid::service::{InstanceState, Service, noun};
 use crate::verdicts::Verdict;
 use crate::website::FEW;
 
-/// What a claim that no single point of failure is left rests on.
-pub const NOT_TRIED: &str = "The visitors' router and the coordinator were not tried.";
 const SHARE_LOAD: &str = "Share the load";
 
 impl<'a> Situation<'a> {
@@ -35,10 +33,9 @@ impl<'a> Situation<'a> {
         if !has_visitors {
             return Some(send_visitors(service));
         }
-        Some(match self.remove_mark(service, self.verdict(service)?) {
-            Some(advice) => advice,
-            None => Advice::hint(format!("No single kill stops {}. {NOT_TRIED}", noun(&service.name))),
-        })
+        let verdict = self.verdict(service)?;
+        let all_clear = || verdict.row.scope.all_clear(&format!("No single kill stops {}", noun(&service.name)));
+        Some(self.remove_mark(service, verdict).unwrap_or_else(|| Advice::hint(all_clear())))
     }
 
     /// None unless some service is down or overloaded.
@@ -47,6 +44,7 @@ impl<'a> Situation<'a> {
         services()
             .find_map(|service| self.end_outage(service))
             .or_else(|| services().find_map(|service| self.end_overload(service)))
+            .map(|advice| self.for_whole_zone(advice))
     }
 
     /// None unless the service is down. The advice is empty while the cluster sees to it.

@@ -38,23 +38,21 @@ impl<'a> Situation<'a> {
     }
 
     /// `prompt` asks the guide.
-    pub fn advice(&self, prompt: impl FnOnce() -> Option<Advice>) -> Advice {
+    pub fn advice<S: From<Step>>(&self, prompt: impl FnOnce() -> Option<Advice<S>>) -> Advice<S> {
         if self.is_replay() {
-            return self.leave_replay();
+            return Advice::from_table(self.leave_replay());
         }
         if self.is_at_rest
             && let Some(remedy) = self.remedy()
         {
-            return Advice { is_remedy: true, ..remedy };
+            return Advice::from_table(Advice { is_remedy: true, ..remedy });
         }
-        let advice = self
-            .recover_loss()
-            .or_else(prompt)
-            .or_else(|| self.after_rescue())
-            .or_else(|| self.continue_rescue())
-            .unwrap_or_else(|| self.next_idea());
+        let advice = self.recover_loss().map(Advice::from_table).or_else(prompt).unwrap_or_else(|| {
+            let rescue = self.after_rescue().or_else(|| self.continue_rescue());
+            Advice::from_table(rescue.unwrap_or_else(|| self.next_idea()))
+        });
         // An offer stays while the cluster repairs itself.
-        if advice.offer.is_some() { advice } else { self.while_copying().unwrap_or(advice) }
+        if advice.offer.is_some() { advice } else { self.while_copying().map_or(advice, Advice::from_table) }
     }
 
     /// The advice about lost and deleted files, which holds under every protocol.
@@ -100,6 +98,7 @@ impl<'a> Situation<'a> {
         self.after_failed_request()
             .or_else(|| blocked.find_map(|row| self.restore_service(row)))
             .or_else(|| self.finish_removal())
+            .map(|advice| self.for_whole_zone(advice))
     }
 
     fn after_failed_request(&self) -> Option<Advice> {
@@ -161,7 +160,7 @@ impl<'a> Situation<'a> {
                     TakeoverRisk::Outdated => format!("{server} lacks the latest version."),
                     TakeoverRisk::Unconfirmed => format!("{server} may lack the latest version."),
                 };
-                let risk = reason.rsplit_once(". ").map_or(&*reason, |(_, risk)| risk).to_owned();
+                let risk = intervention.takeover_risk().map_or_default(|risk| format!("{risk}."));
                 Advice::offer("", label, command).worded(vec![reason, risk, in_brief])
             }
             _ if command == ADD_SERVER => self.another_server(&reason),
@@ -306,8 +305,8 @@ impl<'a> Situation<'a> {
         let name = short_name(&row.name);
         let file = row.name.clone();
         if row.exists() {
-            let missing = claim(row, FileFact::StoredOn(Vec::new()));
-            let is_offline = self.grid.columns.iter().any(|column| row.is_offline_on(column.id));
+            let missing = claim(row, row.whereabouts());
+            let is_offline = !row.offline_holders().is_empty();
             let (Some(content), false) = (row.primary.and_then(|primary| row.content_on(primary)), is_offline) else {
                 return Some(self.reach(row).after_claim(missing));
             };

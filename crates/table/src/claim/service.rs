@@ -21,6 +21,8 @@ pub enum ServiceFact {
     },
     Starting,
     LacksFile(String),
+    /// The active instances on these servers can't read the file, and the others can.
+    PartlyLacksFile(String, Vec<ServerId>),
     /// The visitors can't reach these active instances.
     CutOff(Vec<ServerId>),
     Overloaded {
@@ -49,7 +51,11 @@ impl ServiceFact {
             Some(Outage::Starting) => Self::Starting,
             Some(Outage::Other) => Self::Down,
             Some(Outage::FailingOver) => Self::AwaitsFailover { has_visitors: service.calls_per_second > 0 },
-            Some(Outage::LacksFile) => Self::LacksFile(service.reads.clone().unwrap_or_default()),
+            Some(Outage::LacksFile { .. }) if verdict.is_partly_down() => {
+                let failing = verdict.active.iter().copied().filter(|server| verdict.lacks_file_on(*server));
+                Self::PartlyLacksFile(service.reads.clone().unwrap_or_default(), failing.collect())
+            }
+            Some(Outage::LacksFile { .. }) => Self::LacksFile(service.reads.clone().unwrap_or_default()),
             Some(Outage::CutOff(servers)) => Self::CutOff(servers.clone()),
             None if verdict.is_overloaded() => Self::Overloaded { active, has_standby: !standbys.is_empty() },
             None => match given(session).next_back() {
@@ -85,7 +91,10 @@ impl ServiceFact {
     pub(super) fn is_trouble(&self) -> bool {
         match self {
             Self::Guide(fact) => fact.is_trouble(),
-            _ => matches!(self, Self::Down | Self::LacksFile(_) | Self::CutOff(_) | Self::Overloaded { .. }),
+            _ => matches!(
+                self,
+                Self::Down | Self::LacksFile(_) | Self::PartlyLacksFile(..) | Self::CutOff(_) | Self::Overloaded { .. }
+            ),
         }
     }
 
@@ -106,6 +115,9 @@ impl ServiceFact {
                 format!("{subject} is down, because it can't read {}.", short_name(file)),
                 format!("{subject} is down.\nIt can't read its file."),
             ),
+            Self::PartlyLacksFile(file, servers) => {
+                format!("Some visitors get no page.\n{} can't read {}.", server_names(servers), short_name(file))
+            }
             Self::CutOff(servers) => full_or(
                 format!("{subject} is down for its visitors, who can't reach {}.", server_names(servers)),
                 format!("{subject} is down for its visitors.\nThey can't reach it."),

@@ -70,6 +70,18 @@ fn names(rows: &[&FileRow]) -> Vec<String> {
     rows.iter().map(|row| row.name.clone()).collect()
 }
 
+impl FileRow {
+    /// Where its latest version is.
+    pub(crate) fn whereabouts(&self) -> FileFact {
+        match self.holders[..] {
+            [] if !self.offline_holders().is_empty() => FileFact::OfflineOn(self.offline_holders()),
+            [_, ..] if self.protocol.splits_files() => FileFact::ShardsOn(self.holders.clone()),
+            [only] if self.contents().count() == 1 => FileFact::OnlyOn(only),
+            _ => FileFact::StoredOn(self.holders.clone()),
+        }
+    }
+}
+
 struct Writer<'a> {
     session: &'a Session,
     view: &'a View,
@@ -189,19 +201,14 @@ impl<'a> Writer<'a> {
                 _ => self.summary(),
             },
             Command::AddServer { .. } => {
-                let newest = self.grid.columns.last().map_or(ServerId(1), |column| column.id);
+                let newest = self.grid.columns.iter().map(|column| column.id).max().unwrap_or(ServerId(1));
                 self.change(TableClaim::Server(newest, ServerFact::Joined));
             }
             Command::RemoveServer { server } if self.grid.column(*server).is_some() => {
                 self.change(TableClaim::Server(*server, ServerFact::Leaving));
             }
             Command::RemoveServer { server } => self.change(TableClaim::Server(*server, ServerFact::Removed)),
-            Command::Restart { server } => {
-                let is_empty = self.has_happened(
-                    |kind| matches!(kind, EventKind::ServerRestarted { server: own, with_empty_disk: true } if own == server),
-                );
-                self.change(TableClaim::Server(*server, ServerFact::Restarted { is_empty }));
-            }
+            Command::Restart { server } => self.restart(*server),
             Command::HealAll => self.change(TableClaim::Cluster(ClusterFact::Healed)),
             Command::Promote { server } | Command::TakeOver { server, .. } => {
                 let led = self.files(|row| row.exists() && row.primary == Some(*server));
@@ -235,6 +242,33 @@ impl<'a> Writer<'a> {
         recent.map(|event| &event.kind).any(is_wanted)
     }
 
+    /// Says who leads which files now, because a former primary's return can look like a split brain.
+    fn restart(&mut self, server: ServerId) {
+        let is_empty = self.has_happened(
+            |kind| matches!(kind, EventKind::ServerRestarted { server: own, with_empty_disk: true } if *own == server),
+        );
+        let roles = self.grid.roles;
+        let led = self.files(|row| row.exists() && row.primary == Some(server));
+        let followed = self.files(|row| {
+            row.exists() && row.placed.contains(&server) && row.primary.is_some_and(|primary| primary != server)
+        });
+        let has_new_primary =
+            self.has_happened(|kind| promoted_for_file(kind, self.session).is_some_and(|promoted| promoted != server));
+        let primary = followed.first().and_then(|row| row.primary);
+        let primary = primary.filter(|primary| followed.iter().all(|row| row.primary == Some(*primary)));
+        let Some(primary) = primary.filter(|_| !is_empty && !has_new_primary) else {
+            return self.change(TableClaim::Server(server, ServerFact::Restarted { is_empty }));
+        };
+        let is_all = followed.len() == self.files(FileRow::exists).len();
+        let files = if is_all { None } else { Some(names(&followed)) };
+        let rejoined = TableClaim::Server(server, ServerFact::Rejoined { roles, primary, files });
+        if led.is_empty() {
+            return self.change(rejoined);
+        }
+        self.claims.push(rejoined);
+        self.change(TableClaim::Server(server, ServerFact::Leads(roles.leader, names(&led))));
+    }
+
     fn restore(&mut self) {
         if self.session.world().is_restoring() {
             self.say(ClusterFact::Restoring);
@@ -260,7 +294,16 @@ impl<'a> Writer<'a> {
             self.grid.columns.iter().filter(|column| column.state == state).map(|column| column.id).collect()
         };
         for state in [ServerState::Killed, ServerState::Crashed, ServerState::Paused, ServerState::CutOff] {
-            let servers = with_state(state);
+            let mut servers = with_state(state);
+            for zone in &self.grid.zones {
+                let fact = match state {
+                    ServerState::Crashed if !zone.has_power => ClusterFact::ZoneWithoutPower(zone.id),
+                    ServerState::CutOff if zone.is_cut_off && zone.has_power => ClusterFact::ZoneCutOff(zone.id),
+                    _ => continue,
+                };
+                self.claims.push(TableClaim::Cluster(fact));
+                servers.retain(|server| !zone.servers.contains(server));
+            }
             if !servers.is_empty() {
                 self.claims.push(TableClaim::Servers(servers, state));
             }
@@ -420,11 +463,7 @@ impl<'a> Writer<'a> {
     }
 
     fn location(&mut self, row: &FileRow) {
-        match row.holders[..] {
-            [_, ..] if row.protocol.splits_files() => self.say_of(row, FileFact::ShardsOn(row.holders.clone())),
-            [only] if row.contents().count() == 1 => self.say_of(row, FileFact::OnlyOn(only)),
-            _ => self.say_of(row, FileFact::StoredOn(row.holders.clone())),
-        }
+        self.say_of(row, row.whereabouts());
     }
 
     fn request(&mut self, operation: &OperationView) {

@@ -17,8 +17,10 @@ use replicarium_stage::words::list;
 
 use super::column::{Column, ServerRole, ServerState};
 use super::row::{CellState, FileRow, Flaw, Status};
+use super::zone::Zone;
 use super::{CLIENT, Grid, lane};
 use crate::origin::is_free_play;
+use crate::verdicts::is_cut_from_visitors;
 
 /// The first words of a longer shard would say little about the file.
 const READABLE_SHARD_BYTES: usize = 120;
@@ -31,17 +33,16 @@ pub(super) fn add(grid: &mut Grid, session: &Session, view: &View) {
         }
     }
     let mut lanes = lanes(grid, session.description(), view);
-    for link in view.links.iter().filter(|link| link.cut) {
+    for link in view.links.iter().chain(&view.client_cuts).filter(|link| link.cut) {
         lanes.remove(&lane(link.first, link.second));
     }
     grid.lanes = Some(lanes);
 }
 
-pub(super) fn columns(session: &Session, view: &View) -> Vec<Column> {
+pub(super) fn columns(zones: &[Zone], session: &Session, view: &View) -> Vec<Column> {
     let mut files = view.ledger.rows.iter().filter_map(|row| session.describe(row.file));
     let has_shared_roles = files.all(|file| file.group == MAIN_GROUP || !file.protocol.has_leader());
-    let walls = partitions(view).into_iter().filter(|partition| partition.effect == CUT_OFF);
-    let cut_off: Vec<NodeId> = walls.flat_map(|partition| partition.side).collect();
+    let cut_off = cut_off_nodes(zones, view);
     let column = |server: &ServerView| {
         let mut column = Column::new(server, session);
         if column.is_running() && cut_off.contains(&server.id.into()) {
@@ -50,12 +51,23 @@ pub(super) fn columns(session: &Session, view: &View) -> Vec<Column> {
         if has_shared_roles {
             column.role = Some(role(server, session.description()));
         }
-        if !is_free_play(session.scenario()) {
+        if zones.is_empty() && !is_free_play(session.scenario()) {
             column.zone = Some(server.zone);
         }
         column
     };
     view.servers.iter().map(column).collect()
+}
+
+/// The smaller side of a partition is cut off, unless a whole zone is, however large.
+fn cut_off_nodes(zones: &[Zone], view: &View) -> Vec<NodeId> {
+    let walls = partitions(view).into_iter().filter(|partition| partition.effect == CUT_OFF);
+    let mut nodes: Vec<NodeId> = walls.flat_map(|partition| partition.side).collect();
+    for zone in zones.iter().filter(|zone| zone.is_cut_off) {
+        nodes.retain(|node| matches!(node, NodeId::Server(server) if is_cut_from_visitors(*server, view)));
+        nodes.extend(zone.servers.iter().copied().map(NodeId::from));
+    }
+    nodes
 }
 
 fn role(server: &ServerView, protocol: Description) -> ServerRole {
@@ -72,7 +84,9 @@ fn role(server: &ServerView, protocol: Description) -> ServerRole {
 
 /// The lanes along which a write travels.
 fn lanes(grid: &Grid, protocol: Description, view: &View) -> BTreeSet<[NodeId; 2]> {
-    let running = || grid.columns.iter().filter(|column| column.is_running()).map(|column| column.id);
+    // A server that is cut off from the others may still reach the client.
+    let is_alive = |column: &&Column| matches!(column.state, ServerState::Running | ServerState::CutOff);
+    let running = || grid.columns.iter().filter(is_alive).map(|column| column.id);
     let leaders = || running().filter(|server| grid.leads_a_file(*server));
     if !protocol.has_leader() {
         return running().map(|server| lane(CLIENT, server.into())).collect();

@@ -260,7 +260,10 @@ impl FileRow {
     fn without_copy(&self, column: &Column, session: &Session) -> CellState {
         let is_placed = self.placed.contains(&column.id);
         match column.state {
-            ServerState::Killed if self.status == Status::Lost && !self.was_stored_on(column.id, session) => {
+            ServerState::Killed
+                if matches!(self.status, Status::Lost | Status::NotStored)
+                    && !self.was_stored_on(column.id, session) =>
+            {
                 CellState::Empty
             }
             ServerState::Killed if is_placed && self.is_older_than_kill(column.id, session) => CellState::Gone,
@@ -371,6 +374,11 @@ impl FileRow {
         self.cells.iter().any(|cell| cell.server == server && is_offline(&cell.state))
     }
 
+    /// The servers with its latest version that are stopped or cut off.
+    pub fn offline_holders(&self) -> Vec<ServerId> {
+        self.servers_with(|state| matches!(state, CellState::Copy { flaw: Some(Flaw::Unreachable), .. }))
+    }
+
     pub fn free_servers(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.cells.iter().filter(|cell| cell.state == CellState::Free).map(|cell| cell.server)
     }
@@ -411,7 +419,7 @@ impl FileRow {
         if let Some(change) = self.unfinished_change() {
             return change;
         }
-        let offline = self.cells.iter().filter(|cell| self.is_offline_on(cell.server)).count();
+        let offline = self.offline_holders().len();
         let corrupt = self.corrupt_copies();
         match self.status {
             Status::Safe | Status::AtRisk if corrupt > 0 && !self.protocol.splits_files() => {

@@ -1,47 +1,42 @@
-//! What the verdicts on services depend on. No call, and no write to an existing file, changes it.
+//! What the verdicts on services depend on.
+//!
+//! It starts from the whole view, all settings and every command, and removes only what moves with each request. So
+//! whatever the engine gains is part of it, unless it is removed here.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::replication::Policy;
-use replicarium_engine::sim::{DiskCondition, FileId, ServerId};
+use replicarium_engine::sim::{FileId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{
-    Command, CoordinatorNodeView, GroupView, HolderView, LinkView, ServerStatus, ServerView, ServiceDescription,
-    ServiceView, View,
-};
+use replicarium_engine::world::{Command, OperationKind, ServerView, ServiceDescription, View, WorldSettings};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 
+/// A shorter backlog on a link comes and goes with single messages.
+const BACKLOG_UNIT: Span = Span::from_millis(50);
+
 #[derive(Debug, PartialEq)]
 pub(super) struct Basis {
-    servers: Vec<Server>,
-    coordinators: Vec<CoordinatorNodeView>,
-    groups: Vec<GroupView>,
-    links: Vec<LinkView>,
-    policy: Policy,
+    view: View,
+    settings: WorldSettings,
     services: Vec<ServiceDescription>,
-    instances: Vec<ServiceView>,
+    /// Every command so far that is no request.
+    changes: Vec<TimedCommand>,
     /// The files that the services read.
     files: Vec<File>,
-    /// A command can change what no view shows, such as a client's timeout.
-    last_change: Option<TimedCommand>,
+    /// How often the longest backlog on a link has doubled.
+    congestion: Option<u32>,
 }
 
-#[derive(Debug, PartialEq)]
-struct Server {
-    id: ServerId,
-    status: ServerStatus,
-    is_suspected: bool,
-    disk: DiskCondition,
-}
-
+/// A file without its contents and versions.
 #[derive(Debug, PartialEq)]
 struct File {
     exists: bool,
     is_reachable: bool,
     leader: Option<ServerId>,
     members: Vec<ServerId>,
-    /// The servers with an intact copy of any version.
-    holders: Vec<ServerId>,
+    /// The size of each intact copy.
+    sizes: Vec<(ServerId, usize)>,
+    /// The sizes that open requests are about to change it to. A deletion has none.
+    coming_sizes: Vec<Option<usize>>,
 }
 
 impl Basis {
@@ -49,18 +44,21 @@ impl Basis {
         let world = session.world();
         let services: Vec<ServiceDescription> =
             world.service_names().filter_map(|name| world.describe_service(name)).collect();
-        let mut given = session.commands()[..session.given()].iter();
+        let mut changes = session.command_history();
+        changes.retain(|timed| !is_request(&timed.command));
         Self {
-            servers: view.servers.iter().map(Server::from_server).collect(),
-            coordinators: view.coordinator.nodes.clone(),
-            groups: view.coordinator.groups.clone(),
-            links: view.links.iter().chain(&view.client_cuts).cloned().collect(),
-            policy: view.policy,
-            instances: view.services.clone(),
-            files: services.iter().filter_map(|service| File::new(service.reads?, session, view)).collect(),
+            view: without_requests(view.clone()),
+            settings: world.settings().clone(),
+            files: services.iter().filter_map(|service| Some(File::new(service.reads?, session, view))).collect(),
             services,
-            last_change: given.rfind(|timed| !is_request(&timed.command)).cloned(),
+            changes,
+            congestion: (world.longest_backlog().as_micros() / BACKLOG_UNIT.as_micros()).checked_ilog2(),
         }
+    }
+
+    /// Calls race with a request that creates, resizes or deletes their file, so a verdict can change at any moment.
+    pub(super) fn has_race(&self) -> bool {
+        self.files.iter().any(|file| !file.coming_sizes.is_empty())
     }
 }
 
@@ -68,25 +66,39 @@ fn is_request(command: &Command) -> bool {
     matches!(*command.plain(), Command::Write { .. } | Command::Read { .. } | Command::Call { .. })
 }
 
-impl Server {
-    fn from_server(server: &ServerView) -> Self {
-        Self { id: server.id, status: server.status, is_suspected: server.suspected, disk: server.disk }
-    }
+fn without_requests(mut view: View) -> View {
+    view.now = Time::ZERO;
+    view.messages.clear();
+    view.operations.clear();
+    view.ledger.rows.clear();
+    let idle = |server| ServerView { used_bytes: 0, last_index: 0, copies: Vec::new(), waiting: None, ..server };
+    View { servers: view.servers.into_iter().map(idle).collect(), ..view }
 }
 
 impl File {
-    fn new(file: FileId, session: &Session, view: &View) -> Option<Self> {
-        let row = view.ledger.rows.iter().find(|row| row.file == file)?;
-        let described = session.describe(file)?;
-        let servers = |is_wanted: fn(&HolderView) -> bool| -> Vec<ServerId> {
-            described.holders.iter().filter(|holder| is_wanted(holder)).map(|holder| holder.server).collect()
+    fn new(file: FileId, session: &Session, view: &View) -> Self {
+        let row = view.ledger.rows.iter().find(|row| row.file == file);
+        let exists = row.is_some_and(|row| row.verdict != Verdict::Deleted && !session.world().is_data_lost(file));
+        let size_on = |server: &ServerView| {
+            let copy = server.copies.iter().find(|copy| copy.file == file && copy.health != CopyHealth::Corrupt)?;
+            Some((server.id, copy.content.bytes().len()))
         };
-        Some(Self {
-            exists: row.verdict.is_intact() && row.verdict != Verdict::Deleted,
-            is_reachable: row.is_reachable,
-            leader: described.leader,
-            members: servers(|holder| holder.is_member),
-            holders: servers(|holder| !matches!(holder.health, CopyHealth::Missing | CopyHealth::Corrupt)),
-        })
+        let sizes: Vec<(ServerId, usize)> = view.servers.iter().filter_map(size_on).collect();
+        let is_new = |coming: &Option<usize>| {
+            !exists || sizes.is_empty() || sizes.iter().any(|(_, size)| Some(*size) != *coming)
+        };
+        let open = view.operations.iter().filter(|one| one.file == file && one.ended.is_none());
+        let changes = open.filter(|one| matches!(one.kind, OperationKind::Write | OperationKind::Delete));
+        let coming = changes.map(|one| session.written_by(one.id).map(|content| content.bytes().len()));
+        let described = session.describe(file);
+        let members = described.iter().flat_map(|file| &file.holders).filter(|holder| holder.is_member);
+        Self {
+            exists,
+            is_reachable: row.is_some_and(|row| row.is_reachable),
+            leader: described.as_ref().and_then(|file| file.leader),
+            members: members.map(|holder| holder.server).collect(),
+            coming_sizes: coming.filter(is_new).collect(),
+            sizes,
+        }
     }
 }

@@ -10,13 +10,13 @@ use std::rc::Rc;
 
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::{ServiceRecovery, ServiceRow, ServiceVerdict, SinglePoint};
-use replicarium_engine::world::{Advice, Command, Duty, OperationKind, View};
+use replicarium_engine::world::{Advice, Command, Duty, View};
 use replicarium_session::Session;
 
 use self::basis::Basis;
 
 /// Queues drain and routers learn after a change of the basis. So a verdict is tried again after this time, and then
-/// ever more rarely. Once the basis is older than the longest time, only an outage or an overload is.
+/// ever more rarely, but at least after the longest.
 const SHORTEST_LIFE: Span = Span::from_millis(250);
 const LONGEST_LIFE: Span = Span::from_millis(4_000);
 
@@ -27,7 +27,10 @@ pub enum Outage {
     Starting,
     /// A standby is going to end it.
     FailingOver,
-    LacksFile,
+    /// The active instances can't read its file, except for these.
+    LacksFile {
+        answering: Vec<ServerId>,
+    },
     /// The visitors can't reach these active instances.
     CutOff(Vec<ServerId>),
     Other,
@@ -93,7 +96,7 @@ impl Verdicts {
         let basis = Basis::new(session, view);
         let since = match &self.0 {
             Some(earlier) if earlier.basis == basis && earlier.at <= now => {
-                if !earlier.has_expired(now) && !earlier.is_overtaken(session, view) {
+                if !earlier.has_expired(now) && !earlier.is_overtaken(session) {
                     return self.clone();
                 }
                 earlier.since
@@ -110,11 +113,11 @@ impl Verdicts {
             return true;
         }
         let Some(tried) = &self.0 else { return false };
-        let view = session.view();
-        tried.at <= view.now
-            && !tried.has_expired(view.now)
-            && tried.basis == Basis::new(session, &view)
-            && !tried.all.iter().any(|verdict| verdict.has_rival(session, &view))
+        let now = session.now();
+        tried.at <= now
+            && !tried.has_expired(now)
+            && !tried.basis.has_race()
+            && tried.basis == Basis::new(session, &session.view())
     }
 
     /// Whether they are due to be tried again, even if the cluster has not changed.
@@ -153,17 +156,18 @@ impl Verdicts {
 }
 
 impl Tried {
-    fn is_overtaken(&self, session: &Session, view: &View) -> bool {
-        let is_down =
-            |name| session.world().service_trouble(name).is_some_and(|one| one.verdict == ServiceVerdict::Down);
-        let mut contested = self.all.iter().filter(|verdict| verdict.has_rival(session, view));
-        contested.any(|verdict| is_down(&verdict.row.name) != verdict.is_down())
+    /// Only the calls are tried again, which is much quicker than the kills and the repairs.
+    fn is_overtaken(&self, session: &Session) -> bool {
+        let has_changed = |verdict: &Verdict| match session.world().service_trouble(&verdict.row.name) {
+            Some(trouble) => trouble.verdict != verdict.row.verdict,
+            None => !verdict.serves_all(),
+        };
+        self.basis.has_race() && self.all.iter().any(has_changed)
     }
 
     fn has_expired(&self, now: Time) -> bool {
         let age = self.at.since(self.since);
-        let is_settled = age >= LONGEST_LIFE && self.all.iter().all(Verdict::serves_all);
-        !is_settled && now >= self.at + (age + age + age).clamp(SHORTEST_LIFE, LONGEST_LIFE)
+        now >= self.at + (age + age + age).clamp(SHORTEST_LIFE, LONGEST_LIFE)
     }
 }
 
@@ -172,7 +176,7 @@ impl Verdict {
         let world = session.world();
         let service = world.describe_service(&row.name).expect("a row is about a service");
         let (unreachable, active): (Vec<ServerId>, Vec<ServerId>) =
-            service.active.into_iter().partition(|server| is_cut_from_visitors(*server, view));
+            service.active.iter().partition(|server| is_cut_from_visitors(**server, view));
         // A lone instance that replaces a killed one is no standby, although it begins as one.
         let standbys = if service.wanted == Some(1) { Vec::new() } else { standbys(&row.name, view) };
         let is_ended_by_failover =
@@ -184,7 +188,12 @@ impl Verdict {
         } else if active.is_empty() && !standbys.is_empty() && is_ended_by_failover() {
             Some(Outage::FailingOver)
         } else if !active.is_empty() && world.service_trouble(&row.name).is_some_and(|trouble| trouble.lacks_file) {
-            Some(Outage::LacksFile)
+            let mut answering = world.answering_instances(&service);
+            // If all of them answer now, the outage is yet to come.
+            if active.iter().all(|server| answering.contains(server)) {
+                answering.clear();
+            }
+            Some(Outage::LacksFile { answering })
         } else if unreachable.is_empty() {
             Some(Outage::Other)
         } else {
@@ -193,11 +202,14 @@ impl Verdict {
         Self { cure: cure::steps(&row), row, outage, active, standbys }
     }
 
-    /// Calls race with a request that creates or deletes their file, so the verdict changes before the basis does.
-    fn has_rival(&self, session: &Session, view: &View) -> bool {
-        let file = session.world().describe_service(&self.row.name).and_then(|service| service.reads);
-        let rival = if self.is_down() { OperationKind::Write } else { OperationKind::Delete };
-        view.operations.iter().any(|one| Some(one.file) == file && one.ended.is_none() && one.kind == rival)
+    /// Whether the instance on this server fails its calls for lack of the file.
+    pub fn lacks_file_on(&self, server: ServerId) -> bool {
+        matches!(&self.outage, Some(Outage::LacksFile { answering }) if !answering.contains(&server))
+    }
+
+    /// Whether it is down, but some instances still answer.
+    pub fn is_partly_down(&self) -> bool {
+        matches!(&self.outage, Some(Outage::LacksFile { answering }) if !answering.is_empty())
     }
 
     pub fn is_down(&self) -> bool {

@@ -61,6 +61,7 @@ fn in_words(verdict: &Verdict, service: &Service, table: &Table) -> (&'static st
     match verdict.row.verdict {
         ServiceVerdict::Down if verdict.outage == Some(Outage::Starting) => ("quiet", "starting".to_owned()),
         ServiceVerdict::Down if verdict.outage == Some(Outage::FailingOver) => ("bad", "failing over".to_owned()),
+        ServiceVerdict::Down if verdict.is_partly_down() => ("bad", "partly down".to_owned()),
         ServiceVerdict::Down if are_waiting => ("risk", "no answer".to_owned()),
         ServiceVerdict::Down => ("bad", word),
         ServiceVerdict::AtRisk if service.ready() == 1 => ("risk", "only 1 instance".to_owned()),
@@ -96,7 +97,7 @@ fn capsule(
     let name = visible(&service.name).to_string();
     let start =
         controls.request.filter(|_| state == InstanceState::Free).map(|request| (request, service.start_on(server)));
-    let lacks_file = verdict(table, service).is_some_and(|verdict| verdict.outage == Some(Outage::LacksFile));
+    let lacks_file = verdict(table, service).is_some_and(|verdict| verdict.lacks_file_on(server));
     let (class, word) = match state {
         InstanceState::Free if start.is_some() => ("is-free", None),
         InstanceState::Empty | InstanceState::Free => ("is-empty", None),

@@ -131,11 +131,7 @@ fn a_fix_that_refuses_the_write_says_so_and_a_cluster_that_refuses_all_is_not_pr
         visitor.give(Command::Crash { server });
     }
     attack(&mut visitor);
-    assert!(
-        visitor.caption().ends_with("notes.txt takes no writes now, so that says little."),
-        "{}",
-        visitor.caption()
-    );
+    assert!(visitor.caption().starts_with("notes.txt takes no writes now."), "{}", visitor.caption());
 }
 
 #[test]

@@ -39,7 +39,7 @@ fn tried_at(player: &Player) -> Option<Time> {
     monitor(player).verdicts.tried_at()
 }
 
-/// Its verdicts have been confirmed for the last time, unless it is overloaded.
+/// Its verdicts are now confirmed only rarely.
 fn settled(instances: u8) -> Visitor {
     let mut visitor = with_many_visitors(instances);
     let until = visitor.session().now() + Span::from_millis(9_000);
@@ -73,16 +73,6 @@ fn calls_build_no_picture_and_only_a_new_text_is_drawn() {
         }
         assert!(draws <= most_draws && moves > FRAMES / 2, "{instances} instances: {draws} draws, {moves} moves");
     }
-}
-
-#[test]
-fn a_healthy_cluster_is_not_tried_again_even_after_a_write() {
-    let mut visitor = settled(3);
-    let before = tried_at(&visitor.player);
-    visitor.write("notes.txt");
-    let until = visitor.session().now() + Span::from_millis(5_000);
-    visitor.wait_until(|visitor| visitor.session().now() > until);
-    assert_eq!(tried_at(&visitor.player), before);
 }
 
 #[test]

@@ -11,7 +11,9 @@ use replicarium_stage::words::short_name;
 use replicarium_table::Table;
 use replicarium_table::caption::{Caption, DETAIL_LIMIT, HEADLINE_LIMIT};
 use replicarium_table::claim::service::ServiceFact;
-use replicarium_table::claim::{ClusterFact, Fate, FileFact, RequestFact, ServerFact, TableClaim, WritePhase};
+use replicarium_table::claim::{
+    AttackFact, ClusterFact, Fate, FileFact, RequestFact, ServerFact, TableClaim, WritePhase,
+};
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::column::ServerState;
 use replicarium_table::grid::row::CellState;
@@ -19,7 +21,7 @@ use replicarium_table::payload::Payload;
 use replicarium_table::transfer::Place;
 use replicarium_table::trial::Trial;
 
-use super::judge_services::{check_rows, holds_of_attack};
+use super::judge_services::{check_all_clear, check_rows, holds_of_attack};
 use super::visitor::Visitor;
 use super::{S1, S2, S3};
 use crate::free_play::Picture;
@@ -31,15 +33,18 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
         return Ok(());
     };
     let picture = free_play.picture();
-    check_lines(&picture.caption(), &picture.table.advice.text)?;
+    check_lines(&picture.caption(), &picture.advice.text)?;
     check_essentials(picture)?;
     let session = free_play.narrated_session();
     let judge = Judge { is_at_rest: free_play.is_over(), ..Judge::from_session(session) };
-    if let Some(claim) = picture.claims.iter().chain(&picture.table.advice.claims).find(|claim| !judge.holds(claim)) {
+    if let Some(claim) = picture.claims.iter().chain(&picture.advice.claims).find(|claim| !judge.holds(claim)) {
         return Err(format!("this is false: {}", claim.sentence()));
     }
     if free_play.shows_attack() {
         for claim in &picture.claims {
+            if let TableClaim::Attack(AttackFact::AllClear(all_clear)) = claim {
+                check_all_clear(session, all_clear)?;
+            }
             if let (TableClaim::Attack(fact), Some(attack)) = (claim, free_play.shown_attack())
                 && !holds_of_attack(session, attack, fact)
             {
@@ -229,6 +234,13 @@ impl<'a> Judge<'a> {
             ServerFact::Restarted { is_empty } => {
                 earlier_status() == Some(if *is_empty { ServerStatus::Killed } else { ServerStatus::Crashed })
             }
+            ServerFact::Rejoined { primary, files, .. } => {
+                let mut followed = self
+                    .files()
+                    .filter(|name| files.as_ref().is_none_or(|files| files.iter().any(|file| file == name)));
+                earlier_status() == Some(ServerStatus::Crashed)
+                    && followed.all(|name| self.anywhere(name).is_empty() || self.leader(name) == Some(*primary))
+            }
             ServerFact::AskedToLead => {
                 matches!(self.last_command(), Some(Command::Promote { server: named } | Command::TakeOver { server: named, .. }) if *named == server)
             }
@@ -239,6 +251,9 @@ impl<'a> Judge<'a> {
     fn file_fact_holds(&self, name: &str, fact: &FileFact) -> bool {
         match fact {
             FileFact::StoredOn(servers) | FileFact::ShardsOn(servers) => self.is_stored_on(name, servers),
+            FileFact::OfflineOn(servers) => {
+                self.is_stored_on(name, &[]) && servers.iter().all(|server| self.current(name).contains(server))
+            }
             FileFact::Redundant => self.usable(name).len() > 1,
             FileFact::UpToDate => self.current(name).len() > 1 && self.current(name) == self.anywhere(name),
             FileFact::OnlyOn(server) => {
@@ -347,6 +362,13 @@ impl<'a> Judge<'a> {
             ClusterFact::LinksCut(count) => {
                 self.view.links.iter().chain(&self.view.client_cuts).filter(|link| link.cut).count() == *count
             }
+            ClusterFact::ZoneWithoutPower(zone) => {
+                let added = self.session.copy_of_world().apply(Command::AddServer { zone: Some(*zone) });
+                added.err() == Some(replicarium_engine::world::CommandError::NoPower(*zone))
+            }
+            ClusterFact::ZoneCutOff(zone) => {
+                self.view.servers.iter().all(|server| server.zone != *zone || !self.is_reachable(server.id))
+            }
             ClusterFact::Healed => self.view.links.iter().all(|link| !link.cut),
             ClusterFact::Electing(_) => !self.is_at_rest && names().any(|name| self.leader(name).is_none()),
             ClusterFact::TookOver { servers, files, .. } => {
@@ -373,6 +395,7 @@ impl<'a> Judge<'a> {
                 files.iter().all(|name| missing.iter().any(|file| self.session.file_name(*file) == name))
             }
             ClusterFact::Restoring => recovery.is_some_and(|last| last.finished.is_none() && last.failure.is_none()),
+            ClusterFact::WriteWaits { with_acks, without_acks } => without_acks < with_acks,
             ClusterFact::WaitsForAcks(waits) => (self.view.policy.acks_needed(2) > 0) == *waits,
             ClusterFact::RestoreFailed => recovery.is_some_and(|last| last.failure.is_some()),
             ClusterFact::Restored(only) => {

@@ -1,15 +1,16 @@
 //! Compares what the page says about a service with its verdict, and with the calls that its visitors make in a clone.
 
 use replicarium_engine::client::Outcome;
-use replicarium_engine::sim::{ServerId, Span, Time};
-use replicarium_engine::world::ledger::ServiceVerdict;
-use replicarium_engine::world::{Command, Duty};
+use replicarium_engine::sim::{Content, ServerId, Span, Time};
+use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict};
+use replicarium_engine::world::{Command, Duty, Placement};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_table::Table;
-use replicarium_table::claim::AttackFact;
 use replicarium_table::claim::guide::GuideFact;
 use replicarium_table::claim::service::ServiceFact;
+use replicarium_table::claim::{AllClear, AttackFact};
+use replicarium_table::grid::Grid;
 use replicarium_table::trial::Stoppage;
 use replicarium_table::website::FEW;
 
@@ -38,6 +39,9 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
         ServiceFact::LacksFile(file) => {
             trouble.is_some_and(|trouble| trouble.lacks_file)
                 && described.reads.is_some_and(|read| session.file_name(read) == file)
+        }
+        ServiceFact::PartlyLacksFile(_, servers) => {
+            is_down && serve(servers) && described.active.iter().any(|server| !servers.contains(server))
         }
         ServiceFact::Overloaded { active, .. } => {
             verdict == Some(ServiceVerdict::Overloaded) && active.iter().all(|server| does(server, Duty::Serves))
@@ -80,16 +84,19 @@ fn has_stale_read(session: &Session, name: &str) -> bool {
     served().any(|(_, ended, new)| served().any(|(started, _, old)| started > ended && old < new))
 }
 
-/// Each service's row has the engine's verdict of this moment, however long the page has kept it.
+/// The verdicts and their marks are those that a reload would give, however long the page has kept them.
 pub(super) fn check_rows(session: &Session, table: &Table) -> Result<(), String> {
-    for row in table.monitor.iter().flat_map(|monitor| monitor.verdicts.rows()) {
-        let shown = Some(row.verdict).filter(|verdict| *verdict >= ServiceVerdict::Overloaded);
-        let trouble = session.world().service_trouble(&row.name);
-        if shown != trouble.as_ref().map(|trouble| trouble.verdict) {
-            return Err(format!("{} is shown as {}, but its trouble is {trouble:?}", row.name, row.verdict));
-        }
-    }
-    Ok(())
+    let Some(monitor) = table.monitor.as_ref().filter(|monitor| monitor.verdicts.tried_at() != Some(session.now()))
+    else {
+        return Ok(());
+    };
+    let gist = |row: &ServiceRow| {
+        let marks: Vec<_> = row.single_points.iter().map(|point| (point.server, point.trouble.verdict)).collect();
+        (row.name.clone(), row.verdict, marks)
+    };
+    let kept: Vec<_> = monitor.verdicts.rows().map(gist).collect();
+    let fresh: Vec<_> = session.service_rows().iter().map(gist).collect();
+    if kept == fresh { Ok(()) } else { Err(format!("the page has kept {kept:?}, but a new trial gives {fresh:?}")) }
 }
 
 /// What an attack is said to do to a service is what its visitors get after the same commands.
@@ -103,6 +110,32 @@ pub(super) fn holds_of_attack(real: &Session, attack: &Attack, fact: &AttackFact
         AttackFact::StaysUp { service, .. } => calls(service).are_all_served(),
         _ => true,
     }
+}
+
+/// Tries by hand to lose a write of each file that an all-clear covers. It stops all but so many holders, writes, and
+/// kills the others.
+pub(super) fn check_all_clear(real: &Session, AllClear { kills, scope, .. }: &AllClear) -> Result<(), String> {
+    let grid = Grid::now(real);
+    for row in grid.files().filter(|row| row.exists() && scope.omitted_files().all(|name| name != row.name)) {
+        let mut holders = row.holders.clone();
+        holders.sort_by_key(|server| Some(*server) != row.primary);
+        let (victims, others) = holders.split_at(holders.len().min(*kills));
+        let content = Content::new(b"By hand");
+        let write = Command::Write { file: row.name.clone(), content, placement: Placement::EveryServer };
+        let mut world = real.copy_of_world();
+        let crashes = others.iter().map(|&server| Command::Crash { server }).collect();
+        let kills = victims.iter().map(|&server| Command::Kill { server }).collect();
+        for commands in [crashes, vec![write], kills] {
+            for command in commands {
+                world.apply(command).map_err(|error| error.to_string())?;
+            }
+            world.advance(world.now() + Span::from_millis(600));
+        }
+        if world.lost_writes(row.file).len() > real.lost_writes(row.file).len() {
+            return Err(format!("the all-clear covers {}, which loses a write with {victims:?}", row.name));
+        }
+    }
+    Ok(())
 }
 
 #[derive(Debug)]

@@ -1,5 +1,6 @@
 //! The front page as a visitor meets it, driven by its real messages.
 
+mod all_clear;
 mod attack;
 mod browser;
 mod controls;
@@ -11,6 +12,7 @@ mod lines;
 mod lost_work;
 mod own_files;
 mod picture;
+mod presenter;
 mod random;
 mod saved;
 mod table;
@@ -18,6 +20,7 @@ mod verdicts;
 mod visitor;
 mod website;
 mod website_guide;
+mod zones;
 
 use replicarium_engine::sim::ServerId;
 

@@ -1,7 +1,7 @@
 //! A visitor who presses any control on the screen, at any frame, and who double-clicks, reloads, and closes the tab.
 //!
 //! Every picture is judged. After each action, a copy of the tab follows the page's advice to the end of the guide, and
-//! then writes every file.
+//! then writes every file. Some visitors begin after the end of a guide, and some of their files are large.
 
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -13,7 +13,6 @@ use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::{Command, OutcomeView, Placement};
 use replicarium_session::command_label;
 use replicarium_stage::geometry::Point;
-use replicarium_table::advice::Step;
 use replicarium_table::claim::{AttackFact, TableClaim};
 use replicarium_table::grid::column::ServerState;
 use replicarium_table::grid::request::ADD_SERVER;
@@ -26,6 +25,7 @@ use super::own_files::{MARK, OwnFiles};
 use super::visitor::{FRAME_MS, LOADED, Visitor};
 use crate::action::Action;
 use crate::free_play::guide::Topic;
+use crate::free_play::step::Step;
 use crate::parallel;
 use crate::player::Environment;
 use crate::player::clicks::{Click, ClickGuard};
@@ -37,6 +37,9 @@ const PROMPTS_LIMIT: usize = 60;
 /// The visitor also writes to the guide's own files.
 const NAMES: [&str; 6] =
     ["notes.txt", "draft.txt", "sample.txt", "mine.txt", "photo.png", "Minutes of the meeting on 1. March.txt"];
+
+/// The answers of a website take a third of a link, or all of it, if its file has one of the larger sizes.
+const SIZES: [usize; 6] = [0, 0, 0, 0, 300_000, 1_800_000];
 
 fn is_own(command: &Command) -> bool {
     matches!(command, Command::Write { content, .. } if content.bytes().starts_with(MARK.as_bytes()))
@@ -202,6 +205,13 @@ impl Checked {
         if has_survived { Ok(()) } else { Err(self.explain("the fix doesn't work")) }
     }
 
+    /// Opens the recap, and attacks from there, and again after the fix.
+    fn attack_after_guide(&mut self) -> Result<(), String> {
+        self.obey(FreePlayMessage::Follow(Step::Recap).into())?;
+        self.follow_attack()?;
+        self.follow_attack()
+    }
+
     /// The last step's task: three running servers, and three copies of each file.
     fn add_redundancy(&mut self) -> Result<(), String> {
         let grid = self.visitor.grid().clone();
@@ -286,7 +296,7 @@ struct RandomVisitor {
 fn weight(id: &str) -> usize {
     match id {
         "guide-skip" | "replay" | "caption" | "close" => 1,
-        "play" | "timeline" => 2,
+        "play" | "timeline" | "guide-step" | "compare-acks" => 2,
         "offer" | "menu" | "redo" => 16,
         _ => 6,
     }
@@ -298,9 +308,11 @@ impl RandomVisitor {
     }
 
     fn controls(&mut self) -> Vec<Control> {
+        let mut bytes = format!("{MARK}{}", self.random.next_u32()).into_bytes();
+        bytes.resize(bytes.len() + SIZES[self.below(SIZES.len())], b' ');
         let entry = Entry {
             name: NAMES[self.below(NAMES.len())].to_owned(),
-            content: Content::new(format!("{MARK}{}", self.random.next_u32()).as_bytes()),
+            content: Content::new(&bytes),
             share: [0.0, 0.3, 0.7, 0.95, 1.0][self.below(5)],
         };
         on_screen(&self.tab.visitor, &entry)
@@ -400,6 +412,9 @@ impl RandomVisitor {
     fn visit(&mut self, first: Topic) -> Result<(), String> {
         if first.number() != Some(1) {
             self.tab.follow_advice(first)?;
+        }
+        if first.number().is_none() {
+            self.tab.attack_after_guide()?;
         }
         let mut finished_from = Vec::new();
         for _ in 0..ACTIONS {

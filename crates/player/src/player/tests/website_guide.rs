@@ -55,7 +55,7 @@ impl Visitor {
         panic!("it still says: {} {}", self.caption(), self.advice().text);
     }
 
-    fn at_website_step(step: WebsiteStep) -> Self {
+    pub(super) fn at_website_step(step: WebsiteStep) -> Self {
         let mut visitor = Self::at_website();
         visitor.go_on_to(step);
         visitor

@@ -4,8 +4,7 @@ use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::Command;
 use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_session::Session;
-use replicarium_table::advice::service::NOT_TRIED;
-use replicarium_table::advice::{Advice, Offer, Situation, Step};
+use replicarium_table::advice::{Offer, Situation};
 use replicarium_table::claim::guide::GuideFact;
 use replicarium_table::claim::service::ServiceFact;
 use replicarium_table::evidence::{Evidence, Sample};
@@ -19,6 +18,7 @@ use replicarium_table::website::{MANY, SERVERS};
 use super::experiment::OBSERVATION;
 use super::scene::{servers_command, staying};
 use super::{GuideFrame, Memory, PUZZLE, set_up};
+use crate::free_play::step::{Advice, Step};
 
 /// What the kill of one server does in a copy of the run.
 #[derive(Clone)]
@@ -29,7 +29,7 @@ pub(crate) struct Kill {
     pub(crate) trouble: Option<ServiceVerdict>,
 }
 
-/// A copy of the run in which a server has just been killed, and is never replaced.
+/// A copy of the run that plays the engine's trial of a kill for the visitor. It decides nothing.
 pub(crate) fn with_kill(real: &Session, server: ServerId) -> Session {
     let mut copy = real.clone();
     copy.stop_replacing_instances();
@@ -47,7 +47,7 @@ pub(crate) fn kill_each(real: &Session) -> Vec<Kill> {
         let mut copy = with_kill(real, server);
         copy.advance(real.now() + OBSERVATION);
         let sample = Sample::since(real.now(), format!("Test {}: {server} killed", kills.len() + 1), service, &copy);
-        let trouble = copy.world().service_trouble(&service.name).map(|trouble| trouble.verdict);
+        let trouble = real.world().single_point(&service.name, server).map(|point| point.trouble.verdict);
         kills.push(Kill { server, sample, trouble });
         if trouble.is_some() {
             break;
@@ -66,18 +66,18 @@ pub(super) fn moment(has_passed: bool, situation: &Situation<'_>, memory: &mut M
     if let Some(advice) = restore_rules(service, situation) {
         return GuideFrame::off_script(advice);
     }
-    if has_passed
-        && verdict.serves_all()
-        && verdict.row.single_points.is_empty()
-        && let kills = memory.kills.get_or_insert_with(|| kill_each(situation.session))
-        && kills.iter().all(|kill| kill.trouble.is_none())
-    {
+    if has_passed && verdict.serves_all() && verdict.row.single_points.is_empty() {
+        let kills = memory.kills.get_or_insert_with(|| kill_each(situation.session));
         let evidence = Evidence {
             samples: kills.iter().map(|kill| kill.sample.clone()).collect(),
             are_tests: true,
             ..Evidence::default()
         };
-        let advice = Advice::with_step(NOT_TRIED, "Finish the guide", Step::Recap);
+        let advice = Advice::with_step(
+            verdict.row.scope.all_clear("Each server was killed in turn"),
+            "Finish the guide",
+            Step::Recap,
+        );
         return GuideFrame::new(ServiceFact::Guide(GuideFact::SurvivesEachKill), advice, evidence);
     }
     let fact = if verdict.serves_all() {
@@ -124,7 +124,7 @@ fn hint(asked: u8, service: &Service, verdict: &Verdict, situation: &Situation<'
     if asked == 0 {
         return Advice::hint("Every visitor needs a page. Change the design with − and +, and then test it.");
     }
-    match situation.remove_mark(service, verdict) {
+    match situation.remove_mark(service, verdict).map(Advice::from_table) {
         None => Advice::hint("No mark is left, so test your design."),
         Some(cure) if !verdict.serves_all() => {
             let label = cure.offer.as_ref().map_or_default(|offer| format!("{}.", offer.label));
