@@ -7,7 +7,7 @@
  */
 
 /** Any further text would be a second command, zone or design. */
-const TAKES_ANY_TEXT = ["new Cluster", "apply", "start", "addServer", "zoneOutage", "zoneReturn"];
+const TAKES_ANY_TEXT = ["new Cluster", "apply", "start", "addServer", "addServerToTier", "zoneOutage", "zoneReturn"];
 const TAKES_ONE_FILE = [
   "delete", "startDelete", "rot", "read", "readBytes", "readFrom", "startRead", "startReadBytes", "restore",
   "restoreFrom", "backUpTo",

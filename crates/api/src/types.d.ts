@@ -30,7 +30,7 @@ export type ServiceMode = "active-standby" | "active-active";
 /** Each command by its name, as in the entries of `[[at]]` of a scenario. */
 export interface Commands {
     /** Adds a server; by default in the first zone with the fewest servers. */
-    add_server: string | { zone?: string };
+    add_server: string | { zone?: string; tier?: string };
     /** Removes a server cleanly, as soon as nothing depends on it. */
     remove_server: ServerName | ServerName[];
     /** A client writes a file: the given text, or generated text of the given size. */
@@ -48,13 +48,13 @@ export interface Commands {
     /** A client calls the service with this name. */
     call: string | { service: string; client?: NodeName };
     /** Adds a service. The cluster places its instances. */
-    add_service: { service: string; instances?: number; servers?: ServerName[]; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number };
+    add_service: { service: string; instances?: number; servers?: ServerName[]; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number; tier?: string };
     /** Removes the service with this name. */
     remove_service: string;
     /** Sets how many instances a service has. `server` names the one that gains or loses an instance. */
     set_instances: { service: string; instances: number; server?: ServerName };
     /** Changes options of a service. */
-    set_service: { service: string; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number };
+    set_service: { service: string; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number; tier?: string };
     /** Starts, changes or stops a steady stream of calls per second. */
     traffic: { service: string; rate: number };
     /** This server stops at once; its disk is kept. */

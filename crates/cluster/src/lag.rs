@@ -113,7 +113,10 @@ pub(crate) fn promotion_lag(world: &World, server: ServerId) -> Option<String> {
         return Some(world.reword(format!("{server} is not the primary")));
     }
     let mut files = stored_files(world).filter_map(|file| world.describe(file));
-    let is_on_every_server = |file: &FileDescription| world.servers().all(|server| belongs_on(file, server));
+    let is_on_every_server = |file: &FileDescription| {
+        let mut eligible = world.servers().filter(|other| may_hold(world, file, *other));
+        may_hold(world, file, server) && eligible.all(|other| belongs_on(world, file, other))
+    };
     let file = files.find(|file| is_on_every_server(file) && file.leader != Some(server))?;
     Some(format!("{server} does not take the writes of {}", world.file_name(file.file)))
 }
@@ -138,12 +141,16 @@ fn holder(file: &FileDescription, server: ServerId) -> Option<&HolderView> {
     file.holders.iter().find(|holder| holder.server == server)
 }
 
-fn belongs_on(file: &FileDescription, server: ServerId) -> bool {
+fn belongs_on(world: &World, file: &FileDescription, server: ServerId) -> bool {
     match &file.placement {
-        GroupPlacement::Everyone => true,
+        GroupPlacement::Everyone => may_hold(world, file, server),
         GroupPlacement::Fixed(servers) | GroupPlacement::Adjustable(servers) => servers.contains(&server),
         GroupPlacement::Ring { .. } => holder(file, server).is_some_and(|holder| holder.is_member),
     }
+}
+
+fn may_hold(world: &World, file: &FileDescription, server: ServerId) -> bool {
+    world.settings().tiers.admits(file.tier, server)
 }
 
 fn is_joining(world: &World, group: GroupId, server: ServerId) -> bool {
@@ -163,7 +170,7 @@ fn outage(world: &World, file: &FileDescription) -> Option<String> {
 }
 
 fn missing_copy(world: &World, file: &FileDescription, server: ServerId) -> Option<String> {
-    if !belongs_on(file, server) {
+    if !belongs_on(world, file, server) {
         return None;
     }
     let is_deleted = || world.ledger_row(file.file).verdict == Verdict::Deleted;
@@ -193,12 +200,14 @@ fn missing_replacement(world: &World, file: &FileDescription) -> Option<String> 
         GroupPlacement::Ring { .. } => file.protocol.splits_files() || file.protocol.has_appointed_leader(),
         GroupPlacement::Everyone | GroupPlacement::Fixed(_) => false,
     };
-    let is_down = |server| belongs_on(file, server) && !world.is_up(server);
-    if !can_move || !world.servers().any(is_down) || running_servers(world).all(|server| belongs_on(file, server)) {
+    let is_down = |server| belongs_on(world, file, server) && !world.is_up(server);
+    let is_free = |server| may_hold(world, file, server) && !belongs_on(world, file, server);
+    if !can_move || !world.servers().any(is_down) || !running_servers(world).any(is_free) {
         return None;
     }
     let servers = world.view().servers;
-    let killed = servers.iter().find(|server| server.status == ServerStatus::Killed && belongs_on(file, server.id))?;
+    let killed =
+        servers.iter().find(|server| server.status == ServerStatus::Killed && belongs_on(world, file, server.id))?;
     Some(format!("no server has taken over {} from {}", world.file_name(file.file), killed.id))
 }
 

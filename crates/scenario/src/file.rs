@@ -1,5 +1,6 @@
 //! Parses and validates a whole scenario file.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use replicarium_engine::client::ClientSettings;
@@ -27,6 +28,7 @@ use crate::sections::plan::AtForm;
 use crate::sections::seed::Seed;
 use crate::sections::service::ServiceForm;
 use crate::sections::step::{StepForm, steps};
+use crate::sections::tiers;
 use crate::sections::tries::{TryForm, TryNumber, VARIATION};
 use crate::syntax::document::{self, Document, Override};
 use crate::syntax::texts;
@@ -207,6 +209,9 @@ impl File<'_> {
             let mut scenario =
                 form.validated(self, overrides, variation).map_err(|problem| document.locate(problem))?;
             crate::sections::plan::make_adjustable(&mut scenario, adjustable);
+            for (file, _, placement) in &mut scenario.files {
+                *placement = scenario.settings.granted_placement(file, *placement);
+            }
             let words = crate::system::words(document.root());
             let policy = &mut scenario.settings.policy;
             policy.role_words = words.map(|words| (words.leader, words.follower));
@@ -352,7 +357,9 @@ impl ScenarioForm {
         let mut planned = plan.iter().chain(tries.iter().flat_map(|one| &one.added));
         let needs_coordinator =
             |command: &Command| command.targets_coordinator() || matches!(command, Command::AddService { .. });
-        let settings = self.settings(planned.any(|timed| needs_coordinator(&timed.command)))?;
+        let settings = self
+            .settings(planned.any(|timed| needs_coordinator(&timed.command)))
+            .map_err(|problem| Problem::new(problem.field, self.names.apply(problem.message)))?;
         let chaos = self.chaos.as_ref().map(|form| form.chaos(&settings, until)).transpose()?;
         Ok(Scenario {
             slug: slug(file.name),
@@ -445,8 +452,11 @@ impl ScenarioForm {
                 return Err(Problem::new(format!("clients[{number}]"), message));
             }
         }
-        let settings = WorldSettings {
-            servers: self.cluster.zones()?,
+        let servers = self.cluster.zones()?;
+        let mut settings = WorldSettings {
+            tiers: tiers::tiers(&self.cluster, &self.files, servers.len())?,
+            first_servers: BTreeMap::new(),
+            servers,
             coordinators: 0,
             policy,
             protocols: cluster::protocols(&self.files)?,
@@ -457,6 +467,8 @@ impl ScenarioForm {
             clients,
             services: self.services.iter().filter_map(ServiceForm::settings).collect(),
         };
+        settings.first_servers = tiers::first_servers(&self.files, &settings)?;
+        tiers::check_sizes(&settings)?;
         let is_needed = settings.needs_coordinator() || !self.services.is_empty();
         Ok(WorldSettings { coordinators: self.cluster.coordinators(is_needed, plan_names_coordinator)?, ..settings })
     }

@@ -197,6 +197,13 @@ impl Cluster {
         self.run(|cluster| Ok(cluster.add_server_in(&text(zone, "the zone")?)?))
     }
 
+    #[wasm_bindgen(js_name = addServerToTier)]
+    pub fn add_server_to_tier(&self, tier: &JsValue, zone: &JsValue) -> Result<String, Failure> {
+        let tier = text(tier, "the tier")?;
+        let zone = if is_nullish(zone) { None } else { Some(text(zone, "the zone")?) };
+        self.run(|cluster| Ok(cluster.add_server_to_tier(&tier, zone.as_deref())?))
+    }
+
     #[wasm_bindgen(js_name = setCopies)]
     pub fn set_copies(&self, file: &JsValue, copies: &JsValue) -> Result<(), Failure> {
         let copies = typed(copies, "the number of copies must be a whole number from 1 to 255")?;

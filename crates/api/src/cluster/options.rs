@@ -1,5 +1,7 @@
 //! The argument of `new Cluster`.
 
+use std::collections::BTreeMap;
+
 use js_sys::{Array, Error, Reflect};
 use replicarium_cluster::{Builder, Cluster};
 use replicarium_engine::notation::unknown_field;
@@ -11,8 +13,19 @@ use crate::convert::{check_depth, duration, error, is_nullish, text, typed, whol
 
 /// Enough for the range of sizes in the workload of a client in a list.
 const SETTINGS_DEPTH: u32 = 6;
-const NAMES: [&str; 9] =
-    ["servers", "protocol", "zones", "preset", "settings", "seed", "adjustable", "timeLimitMs", "site"];
+const NAMES: [&str; 11] = [
+    "servers",
+    "protocol",
+    "zones",
+    "preset",
+    "settings",
+    "seed",
+    "adjustable",
+    "timeLimitMs",
+    "site",
+    "tiers",
+    "fileTier",
+];
 
 pub fn builder(design: &JsValue) -> Result<Builder, Error> {
     let mut builder = Cluster::builder();
@@ -40,6 +53,12 @@ fn with_option(builder: Builder, name: &str, value: &JsValue) -> Result<Builder,
         "servers" => builder.servers(typed(value, "servers must be a whole number from 1 to 1000")?),
         "protocol" => builder.protocol(&text(value, name)?),
         "zones" => builder.zones(typed::<Vec<String>>(value, "zones must be an array such as [\"A\", \"A\", \"B\"]")?),
+        "tiers" => {
+            let expected = "tiers must be an object such as { db: [\"S1\", \"S2\"] }";
+            let tiers: BTreeMap<String, Vec<String>> = typed(value, expected)?;
+            tiers.iter().fold(builder, |builder, (tier, servers)| builder.tier(tier, servers))
+        }
+        "fileTier" => builder.file_tier(&text(value, name)?),
         "preset" => builder.preset(&text(value, name)?),
         "settings" => with_settings(builder, value)?,
         "seed" => builder.seed(whole(value, name)?),

@@ -10,7 +10,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use crate::convert::{error, is_nullish, text, to_js, typed};
 
 pub const INSTANCES: &str = "the number of instances must be a whole number from 1 to 255";
-const NAMES: [&str; 7] = ["instances", "servers", "mode", "reads", "readFrom", "capacity", "queue"];
+const NAMES: [&str; 8] = ["instances", "servers", "mode", "reads", "readFrom", "capacity", "queue", "tier"];
 
 pub fn options(given: &JsValue) -> Result<ServiceOptions, Error> {
     let mut options = ServiceOptions::new();
@@ -36,6 +36,7 @@ fn with_option(options: ServiceOptions, name: &str, value: &JsValue) -> Result<S
         "servers" => options.servers(typed::<Vec<String>>(value, "servers must be an array such as [\"S1\", \"S2\"]")?),
         "mode" => options.mode(&text(value, name)?),
         "reads" => options.reads(&text(value, name)?),
+        "tier" => options.tier(&text(value, name)?),
         "readFrom" => options.read_from(&text(value, name)?),
         "capacity" if value.as_string().as_deref() == Some("unlimited") => options.unlimited_capacity(),
         "capacity" => {

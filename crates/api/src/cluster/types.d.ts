@@ -6,6 +6,10 @@ export interface ClusterOptions {
     protocol?: "primary-replica" | "chain" | "raft" | "quorum" | "erasure" | "multi-primary" | (string & {});
     /** The zone of each server, as a letter or a name. Further servers are assigned round-robin. */
     zones?: readonly string[];
+    /** The servers of each tier, as in `{ db: ["S1", "S2"], app: ["S3", "S4"] }`. A server is in at most one. */
+    tiers?: Record<string, readonly ServerName[]>;
+    /** The tier to which the files are kept. By default they may use any server. */
+    fileTier?: string;
     /** A real database, which decides the protocol and the client. Its settings start with `system.`. */
     preset?: DatabaseOptions["system"];
     /** Any settings of a scenario, as in `{ "protocol.acks": 1 }`. */
@@ -32,6 +36,8 @@ export interface ServiceOptions {
     capacity?: number | "unlimited";
     /** How many calls can wait at an instance. The default is 20. */
     queue?: number;
+    /** The tier to which its instances are kept, or "" for any server. */
+    tier?: string;
 }
 
 /** The options of a new service. */
@@ -139,6 +145,8 @@ export class Cluster {
 
     /** Adds a server, and returns its name once it has every copy that belongs on it. */
     addServer(zone?: string): ServerName;
+    /** Like `addServer`, for a server that joins a tier. By default it goes to the tier's zone with the fewest of its servers. */
+    addServerToTier(tier: string, zone?: string): ServerName;
     /** Removes a server cleanly, and waits until it has left. */
     removeServer(server: ServerName): void;
     /** Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost. It also takes over each service of which it is a standby. */

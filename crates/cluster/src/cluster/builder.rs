@@ -47,6 +47,16 @@ impl Builder {
         Self { zone_entries: Some(zones.len()), ..self }.set("cluster.zones", toml_list(zones))
     }
 
+    /// Declares a tier, to which files and services can be kept.
+    pub fn tier(self, name: &str, servers: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+        self.set(&format!("cluster.tiers.{name}"), toml_list(servers))
+    }
+
+    /// The tier to which the files are kept. By default they may use any server.
+    pub fn file_tier(self, name: &str) -> Self {
+        self.set("cluster.file_tier", toml_string(name))
+    }
+
     /// A real database, such as `postgresql`, which decides the protocol and the client. Its own settings start
     /// with `system.`.
     pub fn preset(self, name: &str) -> Self {

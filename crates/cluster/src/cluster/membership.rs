@@ -22,6 +22,14 @@ impl Cluster {
         self.wait_for_newest_server()
     }
 
+    /// Like [`Self::add_server`], for a server that joins a tier. Without a zone, it goes to the one of the tier's zones
+    /// that has the fewest of its servers.
+    pub fn add_server_to_tier(&mut self, tier: &str, zone: Option<&str>) -> Result<String, Error> {
+        let zone = zone.map_or_default(|zone| format!(", zone = {}", toml_string(zone)));
+        self.execute_entry(&format!("add_server = {{ tier = {}{zone} }}", toml_string(tier)))?;
+        self.wait_for_newest_server()
+    }
+
     fn wait_for_newest_server(&mut self) -> Result<String, Error> {
         let server = self.session.world().servers().last().expect("a server was just added");
         self.run_until(&format!("Adding {server}"), |world| lag::server_lag(world, server))?;
@@ -58,9 +66,12 @@ impl Cluster {
         if outcome::is_lost(self.session.world(), id) {
             return Err(self.with_replay(outcome::loss(&self.session, id)));
         }
-        let running = lag::running_servers(self.session.world()).count();
+        let tiers = &self.session.settings().tiers;
+        let tier = tiers.file_tier(file);
+        let running = lag::running_servers(self.session.world()).filter(|server| tiers.admits(tier, *server)).count();
         if usize::from(copies) > running {
-            let servers = counted(running as u64, "running server");
+            let scope = tier.map_or_default(|tier| format!(" of the tier {}", tiers.name(tier)));
+            let servers = counted(running as u64, "running server") + &scope;
             let reason = format!("{file} can't have {} on {servers}; add or restart one", CopyCount::Exactly(copies));
             return Err(self.error(ErrorKind::Invalid, reason));
         }

@@ -67,6 +67,11 @@ impl ServiceOptions {
         self.with("queue", length.to_string())
     }
 
+    /// The tier to which its instances are kept. With an empty name they may run on any server, which is the default.
+    pub fn tier(self, tier: &str) -> Self {
+        self.with("tier", toml_string(tier))
+    }
+
     fn with(mut self, key: &'static str, value: String) -> Self {
         self.fields.insert(key, value);
         self

@@ -90,7 +90,7 @@ impl Allowed {
             }
         }
         let count = |is: fn(&Command) -> bool| commands.iter().filter(|timed| is(&timed.command)).count();
-        let servers = scenario.settings.servers.len() + count(|command| matches!(command, Command::AddServer { .. }));
+        let servers = scenario.settings.servers.len() + count(Command::adds_server);
         for (what, used, most) in [
             ("fault", count(Command::is_fault), limits.faults),
             ("command", commands.len(), limits.commands),
@@ -126,6 +126,7 @@ pub fn is_test(command: &Command) -> bool {
     !matches!(
         command,
         Command::AddServer { .. }
+            | Command::AddServerToTier { .. }
             | Command::RemoveServer { .. }
             | Command::SetPolicy { .. }
             | Command::SetInstances { .. }

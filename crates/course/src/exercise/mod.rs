@@ -216,9 +216,10 @@ impl Exercise {
         if zones.is_empty() {
             return Ok(());
         }
-        let added = commands
-            .iter()
-            .filter_map(|timed| if let Command::AddServer { zone } = timed.command { zone } else { None });
+        let added = commands.iter().filter_map(|timed| match timed.command {
+            Command::AddServer { zone } | Command::AddServerToTier { zone, .. } => zone,
+            _ => None,
+        });
         if let Some(zone) = servers.iter().copied().chain(added).find(|zone| !zones.contains(zone)) {
             let letters: Vec<char> = zones.iter().map(|zone| char::from(b'A' + zone.0)).collect();
             return Err(NotAllowed(format!("there is no {zone}; the zones here are {}", listed(&letters))));

@@ -74,6 +74,7 @@ impl Event {
             | EventKind::BecamePrimary { .. }
             | EventKind::SteppedDown { .. } => Importance::Failover,
             EventKind::ServerAdded { .. }
+            | EventKind::TierJoined { .. }
             | EventKind::ServerLeaves { .. }
             | EventKind::RemovalWaits { .. }
             | EventKind::RemovalWaitsForService { .. }

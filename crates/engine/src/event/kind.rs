@@ -538,6 +538,10 @@ pub enum EventKind {
         file: FileId,
         calls_per_second: u32,
     },
+    TierJoined {
+        server: ServerId,
+        tier: String,
+    },
 }
 
 impl EventKind {

@@ -33,6 +33,9 @@ texts! { names:
     EventKind::ServerAdded { server, zone } =>
         format!("{server} added"),
         format!("{server} was added in {zone} with an empty disk.");
+    EventKind::TierJoined { server, tier } =>
+        format!("{server} joins {tier}"),
+        format!("{server} joined the tier {tier}.");
     EventKind::ServerLeaves { server } =>
         format!("{server} is leaving"),
         format!("{server} will leave the cluster as soon as no group needs it.");

@@ -1,6 +1,7 @@
 //! The specification of a replica group.
 
 use super::{Acks, GroupPlacement, Policy, ProtocolKind};
+use crate::sim::TierId;
 
 /// A group's placement and protocol.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -9,6 +10,8 @@ pub struct GroupSpec {
     pub placement: GroupPlacement,
     /// What it runs.
     pub protocol: ProtocolKind,
+    /// The tier to which its members are kept. The world chooses such members, since the coordinator knows no tiers.
+    pub tier: Option<TierId>,
 }
 
 impl GroupSpec {

@@ -54,6 +54,12 @@ id!(
     "operation "
 );
 
+id!(
+    /// A tier: the servers to which some files or services are kept. It is the tier's index in the settings.
+    TierId(u8),
+    "tier "
+);
+
 /// The maximum number of servers.
 pub const SERVERS_LIMIT: usize = 1_000;
 

@@ -20,7 +20,8 @@ pub use clock::{Clock, DRIFT_LIMIT_PPM};
 pub use content::Content;
 pub use disk::{Disk, DiskCondition, Durable, Volume};
 pub use id::{
-    ClientId, CoordinatorId, EventId, FileId, GroupId, MessageId, NodeId, OperationId, SERVERS_LIMIT, ServerId, ZoneId,
+    ClientId, CoordinatorId, EventId, FileId, GroupId, MessageId, NodeId, OperationId, SERVERS_LIMIT, ServerId, TierId,
+    ZoneId,
 };
 pub use latency::{Distribution, Latency, Mixture};
 pub use network::{Flight, LinkQuality, Network, NetworkSettings, Sent};

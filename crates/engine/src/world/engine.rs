@@ -75,10 +75,14 @@ impl World {
             world.place_server(id, *zone);
         }
         world.place_clients();
-        world.add_group(&GroupSpec { placement: GroupPlacement::Everyone, protocol: settings.policy.files });
+        world.add_group(&GroupSpec {
+            placement: GroupPlacement::Everyone,
+            protocol: settings.policy.files,
+            tier: None,
+        });
         for service in &settings.services {
             let placement = GroupPlacement::Fixed(service.servers.clone());
-            let group = world.add_group(&GroupSpec { placement, protocol: service.protocol });
+            let group = world.add_group(&GroupSpec { placement, protocol: service.protocol, tier: None });
             world.cluster.catalogue.add_service(&service.name, group);
         }
         world

@@ -32,6 +32,7 @@ mod runtime;
 mod settings;
 mod state;
 mod status;
+mod tiers;
 mod view;
 
 pub use crate::replication::CopyCount;
@@ -39,7 +40,9 @@ pub use backups::recovery::Recovery;
 pub use backups::settings::{BackupPlace, BackupSettings};
 pub use backups::view::{BackupStatus, BackupView};
 pub use call_reads::CallReads;
-pub use command::error::{CALLS_PER_SECOND_LIMIT, CONTENTS_LIMIT_BYTES, QUEUE_LIMIT, SERVICES_LIMIT};
+pub use command::error::{
+    ADJUSTABLE_FILES_LIMIT, CALLS_PER_SECOND_LIMIT, CONTENTS_LIMIT_BYTES, QUEUE_LIMIT, SERVICES_LIMIT,
+};
 pub use command::error::{
     CLOCK_OFFSET_LIMIT_US, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT,
 };
@@ -53,6 +56,7 @@ pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, Ran
 pub use requests::last_quorums::QuorumView;
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};
 pub use status::ServerStatus;
+pub use tiers::{Tier, Tiers};
 pub use view::consensus::{ConsensusServerView, ConsensusView, LogEntryView};
 pub use view::file::{FileDescription, HolderView, SpreadView};
 pub use view::ripple::{Ripple, RippleStep};

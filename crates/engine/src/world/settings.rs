@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::command::Placement;
+use super::tiers::Tiers;
 use crate::client::ClientSettings;
 use crate::replication::{
     ControlPolicy, Detector, GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings, Timing,
@@ -68,14 +69,27 @@ pub struct WorldSettings {
     pub clients: Vec<ClientSettings>,
     /// The services.
     pub services: Vec<ServiceSettings>,
+    /// The tiers, and the files that are kept to them.
+    pub tiers: Tiers,
+    /// The servers on which a file starts, by file name. Its protocol must be one whose copies can change.
+    pub first_servers: BTreeMap<String, Vec<ServerId>>,
 }
 
 impl WorldSettings {
+    /// The placement that a new file gets if it asks for this one. A replicated file that has a tier or named servers is
+    /// adjustable if its protocol allows that.
+    #[must_use]
+    pub fn granted_placement(&self, name: &str, asked: Placement) -> Placement {
+        let is_restricted = self.tiers.file_tier(name).is_some() || self.first_servers.contains_key(name);
+        let is_replicated = !matches!(asked, Placement::OneServer(_));
+        if is_restricted && is_replicated && self.can_adjust_copies(name) { asked.adjustable() } else { asked }
+    }
+
     /// The group of a file with this name and placement.
     #[must_use]
     pub fn group_of_file(&self, name: &str, placement: Placement) -> GroupSpec {
         let protocol = self.protocols.get(name).copied().unwrap_or(self.policy.files);
-        let placement = match placement {
+        let placement = match self.granted_placement(name, placement) {
             // The world chooses the servers.
             Placement::Adjustable(_) if self.can_adjust_copies(name) => GroupPlacement::Adjustable(Vec::new()),
             Placement::Adjustable(_) => return self.group_of_file(name, placement.fixed()),
@@ -88,7 +102,7 @@ impl WorldSettings {
                 GroupPlacement::Ring { shard: self.ring.shard_of(name), factor: usize::from(factor) }
             }
         };
-        GroupSpec { protocol: protocol.placed(&placement), placement }
+        GroupSpec { protocol: protocol.placed(&placement), placement, tier: self.tiers.file_tier(name) }
     }
 
     /// Whether the protocol of a file with this name can change its members, as [`Placement::Adjustable`] needs.
@@ -209,6 +223,8 @@ impl Default for WorldSettings {
             ring: RingSettings::default(),
             clients: vec![ClientSettings::default()],
             services: Vec::new(),
+            tiers: Tiers::default(),
+            first_servers: BTreeMap::new(),
         }
     }
 }

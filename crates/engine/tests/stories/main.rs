@@ -12,6 +12,7 @@ mod exemptions;
 mod model;
 mod replay;
 mod rules;
+mod sites;
 mod start;
 mod state;
 mod story;

@@ -138,7 +138,7 @@ pub(super) fn names(differences: &[Difference]) -> Option<[String; 2]> {
 
 /// Whether a command changes the servers or the settings of a cluster.
 pub(super) fn changes_cluster(command: &Command) -> bool {
-    matches!(command, Command::SetPolicy { .. } | Command::AddServer { .. } | Command::RemoveServer { .. })
+    command.adds_server() || matches!(command, Command::SetPolicy { .. } | Command::RemoveServer { .. })
 }
 
 /// The requests and faults that a run has met so far.

@@ -21,7 +21,7 @@ pub(crate) fn with_copies(session: &Session, file: &str, copies: CopyCount) -> O
     if usize::from(count) > servers {
         scenario = scenario.set("cluster.servers", &count.to_string()).ok()?;
     }
-    let grows = commands.iter().any(|timed| matches!(timed.command, Command::AddServer { .. }));
+    let grows = commands.iter().any(|timed| timed.command.adds_server());
     // Where the protocol places the files, "every server" would mean its own number.
     let is_everywhere = usize::from(count) >= servers && !grows && !session.description().places_files();
     let placement = if is_everywhere { Placement::EveryServer } else { Placement::Ring { factor: count } };

@@ -42,7 +42,7 @@ fn design_title(run: &Run) -> String {
     if !design::is_new_cluster(scenario) {
         return scenario.title.clone();
     }
-    let added = run.commands.iter().filter(|timed| matches!(timed.command, Command::AddServer { .. })).count();
+    let added = run.commands.iter().filter(|timed| timed.command.adds_server()).count();
     let removed = run.commands.iter().filter(|timed| matches!(timed.command, Command::RemoveServer { .. })).count();
     let servers = (scenario.settings.servers.len() + added).saturating_sub(removed);
     format!("{}: {}, {}", scenario.title, Software::from_scenario(scenario).title(), counted(servers as u64, "server"))

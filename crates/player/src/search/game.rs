@@ -35,6 +35,7 @@ fn healthy(session: &Session) -> Session {
                 | Command::Delete { .. }
                 | Command::SetCopies { .. }
                 | Command::AddServer { .. }
+                | Command::AddServerToTier { .. }
                 | Command::RemoveServer { .. }
                 | Command::Backup { action: BackupAction::Snapshot, .. }
                 | Command::Restore { .. }

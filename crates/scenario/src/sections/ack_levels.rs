@@ -42,7 +42,7 @@ fn copies(scenario: &Scenario, name: &str) -> Option<usize> {
 pub(crate) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem> {
     let settings = &scenario.settings;
     let policy = &scenario.settings.policy;
-    let added = scenario.plan.iter().filter(|timed| matches!(timed.command, Command::AddServer { .. })).count();
+    let added = scenario.plan.iter().filter(|timed| timed.command.adds_server()).count();
     let check = |table: String, protocol: ProtocolKind, options: OperationOptions, copies: Option<usize>| {
         let usual = protocol.description(policy).servers();
         let servers = usual.map_or(settings.servers.len() + added, |usual| copies.unwrap_or(usual));

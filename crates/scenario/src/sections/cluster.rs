@@ -3,12 +3,12 @@
 use core::fmt;
 use std::collections::BTreeMap;
 
-use replicarium_engine::notation::{Bytes, Duration, Named, Names, Whole, ZoneName, server};
+use replicarium_engine::notation::{Bytes, Duration, Named, Names, ServerName, Whole, ZoneName, server};
 use replicarium_engine::replication::{ProtocolKind, ProtocolWord, RingSettings};
 use replicarium_engine::sim::{Content, NetworkSettings, SERVERS_LIMIT, ZoneId};
 use replicarium_engine::world::{DiskSettings, FILE_SIZE_LIMIT_BYTES, FirstCopies, Placement};
 use serde::Deserialize;
-use serde::de::{Deserializer, Error, Unexpected, Visitor};
+use serde::de::{Deserializer, Error, SeqAccess, Unexpected, Visitor};
 
 use crate::error::Problem;
 use crate::limits::{OPENING_FILES_LIMIT, OPENING_SIZE_LIMIT_BYTES};
@@ -47,6 +47,11 @@ pub(crate) struct ClusterForm {
     pub service_time: Option<Duration>,
     /// The placement of files that are not on every server.
     ring: Option<RingForm>,
+    /// The servers of each tier, such as `{ db = ["S1", "S2"], app = ["S3", "S4"] }`. A server is in at most one.
+    #[serde(default)]
+    pub tiers: BTreeMap<String, Vec<ServerName>>,
+    /// The tier of every file that names none, including those that are written later. By default they use any server.
+    pub file_tier: Option<String>,
 }
 
 /// The consistent-hash ring.
@@ -105,6 +110,17 @@ pub(crate) struct FileForm {
     adjustable: Option<bool>,
     /// The file's protocol, if it differs from the one in `[protocol]`.
     protocol: Option<ProtocolWord>,
+    /// The tier to which its copies are kept. Defaults to `cluster.file_tier`.
+    pub tier: Option<String>,
+    /// The servers on which it starts. Without `copies`, it has one copy on each, and no other.
+    pub servers: Option<Vec<ServerName>>,
+}
+
+impl FileForm {
+    pub fn placement(&self) -> Placement {
+        let factor = self.servers.as_ref().map(|servers| u8::try_from(servers.len()).unwrap_or(u8::MAX));
+        placement(self.copies.or(factor.map(|factor| CopiesForm(Placement::Ring { factor }))), self.adjustable)
+    }
 }
 
 /// How many copies a file has.
@@ -115,7 +131,7 @@ impl<'de> Deserialize<'de> for CopiesForm {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Copies;
 
-        impl Visitor<'_> for Copies {
+        impl<'de> Visitor<'de> for Copies {
             type Value = CopiesForm;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -135,6 +151,12 @@ impl<'de> Deserialize<'de> for CopiesForm {
                         .or_else(|| including(text)),
                 };
                 placement.map(CopiesForm).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
+            }
+
+            fn visit_seq<A: SeqAccess<'de>>(self, _: A) -> Result<CopiesForm, A::Error> {
+                Err(A::Error::custom(
+                    "copies takes a number; in [[files]], name the servers as in servers = [\"S1\", \"S2\"]",
+                ))
             }
 
             fn visit_i64<E: Error>(self, number: i64) -> Result<CopiesForm, E> {
@@ -295,8 +317,7 @@ pub(crate) fn files(forms: &[FileForm]) -> Result<Vec<(String, Content, Placemen
             let message = format!("expected at most {OPENING_SIZE_LIMIT_BYTES} bytes in total across all files");
             return Err(Problem::new(field, message));
         }
-        let placement = placement(form.copies, form.adjustable);
-        files.push((form.name.clone(), content, placement));
+        files.push((form.name.clone(), content, form.placement()));
     }
     Ok(files)
 }

@@ -16,4 +16,5 @@ pub(crate) mod seed;
 pub(crate) mod service;
 pub(crate) mod stage_part;
 pub(crate) mod step;
+pub(crate) mod tiers;
 pub(crate) mod tries;

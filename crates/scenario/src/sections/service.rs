@@ -36,6 +36,8 @@ macro_rules! with_options {
             capacity: Option<CapacityForm>,
             /// How many calls can wait at an instance. Defaults to 20.
             queue: Option<QueueLength>,
+            /// The tier to which its instances are kept, or "" for any server (the default).
+            tier: Option<String>,
         }
 
         impl $form {
@@ -46,6 +48,7 @@ macro_rules! with_options {
                     self.read_from.map(|target| ServiceOption::ReadFrom(target.0)),
                     self.capacity.map(|capacity| ServiceOption::Capacity(capacity.0)),
                     self.queue.map(|length| ServiceOption::Queue(length.0)),
+                    self.tier.clone().map(|tier| ServiceOption::Tier(Some(tier).filter(|tier| !tier.is_empty()))),
                 ];
                 options.into_iter().flatten().collect()
             }

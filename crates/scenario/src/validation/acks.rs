@@ -27,7 +27,7 @@ pub(crate) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
     let settings = &scenario.settings;
     let needed = settings.replicas_needed(&settings.policy);
     let servers = settings.servers.len();
-    let is_added = scenario.plan.iter().any(|timed| matches!(timed.command, Command::AddServer { .. }));
+    let is_added = scenario.plan.iter().any(|timed| timed.command.adds_server());
     if needed == 0 {
         return Ok(());
     }

@@ -33,7 +33,7 @@ pub(crate) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
     }
     for (field, timed) in plan.iter().zip(&scenario.plan) {
         match &*timed.command.plain() {
-            Command::AddServer { .. } => servers += 1,
+            Command::AddServer { .. } | Command::AddServerToTier { .. } => servers += 1,
             Command::Write {
                 file,
                 placement:

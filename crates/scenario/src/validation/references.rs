@@ -119,9 +119,12 @@ fn check_opening(scenario: &Scenario, services: &[ServiceForm]) -> Result<(), Pr
 fn service_problem(number: usize, error: &CommandError) -> Problem {
     let (key, message) = match error {
         CommandError::NoFileToRead(file) => ("reads", format!("expected one of the [[files]], not {}", quoted(file))),
-        CommandError::TooManyInstances { .. } => ("instances", error.to_string()),
+        CommandError::TooManyInstances { .. } | CommandError::TierTooSmall { .. } => ("instances", error.to_string()),
+        CommandError::NoSuchTier { .. } => ("tier", error.to_string()),
         CommandError::NameTaken(_) | CommandError::BadServiceName => ("name", error.to_string()),
-        CommandError::BadInstanceServers | CommandError::NoSuchServer(_) => ("servers", error.to_string()),
+        CommandError::BadInstanceServers | CommandError::NoSuchServer(_) | CommandError::OutsideTier { .. } => {
+            ("servers", error.to_string())
+        }
         _ => return Problem::new(format!("services[{number}]"), error.to_string()),
     };
     Problem::new(format!("services[{number}].{key}"), message)
@@ -132,7 +135,7 @@ type FieldError = (&'static str, String);
 impl<'a> Known<'a> {
     fn learn(&mut self, command: &'a Command) {
         match command {
-            Command::AddServer { zone } => {
+            Command::AddServer { zone } | Command::AddServerToTier { zone, .. } => {
                 self.servers += 1;
                 // Without a zone, it goes to an existing one.
                 self.zones.extend(*zone);
@@ -231,6 +234,16 @@ impl<'a> Known<'a> {
             .try_for_each(|option| if let ServiceOption::Reads(Some(file)) = option { self.file(file) } else { Ok(()) })
     }
 
+    fn tier(&self, name: &str) -> Result<(), String> {
+        self.scenario.settings.tiers.find(name).map(drop).map_err(|error| error.to_string())
+    }
+
+    fn tiers(&self, options: &[ServiceOption]) -> Result<(), String> {
+        options
+            .iter()
+            .try_for_each(|option| if let ServiceOption::Tier(Some(tier)) = option { self.tier(tier) } else { Ok(()) })
+    }
+
     fn check_service_command(&self, command: &Command) -> Result<(), FieldError> {
         let in_field = |field: &'static str, checked: Result<(), String>| checked.map_err(|message| (field, message));
         match command {
@@ -240,6 +253,7 @@ impl<'a> Known<'a> {
             Command::AddService { instances, servers, options, .. } => {
                 in_field("add_service.instances", self.instances(*instances))?;
                 in_field("add_service.servers", servers.iter().try_for_each(|server| self.server(*server)))?;
+                in_field("add_service.tier", self.tiers(options))?;
                 in_field("add_service.reads", self.read_files(options))
             }
             Command::SetInstances { service, instances, server } => {
@@ -249,6 +263,7 @@ impl<'a> Known<'a> {
             }
             Command::SetService { service, options } => {
                 in_field("set_service.service", self.service(service))?;
+                in_field("set_service.tier", self.tiers(options))?;
                 in_field("set_service.reads", self.read_files(options))
             }
             Command::RemoveService { service } => in_field("remove_service", self.service(service)),
@@ -281,6 +296,7 @@ impl<'a> Known<'a> {
                 });
                 in_field("policy", idle.map_or(Ok(()), Err))
             }
+            Command::AddServerToTier { tier, .. } => in_field("add_server.tier", self.tier(tier)),
             Command::RemoveServer { .. } => targets("remove_server"),
             Command::Crash { .. } => targets("crash"),
             Command::CrashProcess { .. } => targets("crash_process"),

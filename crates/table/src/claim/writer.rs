@@ -200,7 +200,7 @@ impl<'a> Writer<'a> {
                 _ if self.copying() => {}
                 _ => self.summary(),
             },
-            Command::AddServer { .. } => {
+            Command::AddServer { .. } | Command::AddServerToTier { .. } => {
                 let newest = self.grid.columns.iter().map(|column| column.id).max().unwrap_or(ServerId(1));
                 self.change(TableClaim::Server(newest, ServerFact::Joined));
             }

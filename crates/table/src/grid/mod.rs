@@ -12,6 +12,7 @@ pub mod server_action;
 pub mod service;
 pub mod unreplicated;
 pub mod write_rules;
+pub mod zone;
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -33,6 +34,7 @@ use self::failover::Failover;
 use self::row::{FileRow, Status};
 use self::service::{InstanceState, Service};
 use self::write_rules::WriteRules;
+use self::zone::Zone;
 use crate::origin::{ADDED_SERVERS_LIMIT, is_before_backup};
 
 pub const ADDED_FILES_LIMIT: usize = 20;
@@ -47,6 +49,8 @@ pub fn lane(one: NodeId, other: NodeId) -> [NodeId; 2] {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Grid {
     pub columns: Vec<Column>,
+    /// Empty if the table shows no floors. Otherwise the columns are in the order of their zones.
+    pub zones: Vec<Zone>,
     pub services: Vec<Service>,
     pub rows: Vec<Rc<FileRow>>,
     pub write_rules: Option<WriteRules>,
@@ -102,7 +106,8 @@ impl Grid {
     }
 
     pub fn new(session: &Session, view: &View) -> Self {
-        let columns = details::columns(session, view);
+        let zones = Zone::all(session, view);
+        let columns = details::columns(&zones, session, view);
         let has_column = |backup: &BackupView| backup.point.is_some() || was_destroyed(backup, session);
         let backup =
             session.backups().into_iter().next().filter(|backup| has_column(backup) && !is_before_backup(session));
@@ -124,6 +129,7 @@ impl Grid {
         let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
         let mut grid = Self {
             columns,
+            zones,
             services: Vec::new(),
             rows,
             write_rules: WriteRules::from_session(session),
@@ -145,6 +151,7 @@ impl Grid {
         grid.services = described.map(|(service, one)| Service::new(service, one, view, &grid)).collect();
         details::add(&mut grid, session, view);
         grid.cut_lanes = cuts::cut_lanes(&grid, session, view);
+        grid.sort_columns();
         grid
     }
 
@@ -206,6 +213,11 @@ impl Grid {
         self.rows.iter().filter(|row| row.status != Status::Deleted || row.backup.is_some() || self.shows_deleted)
     }
 
+    /// Whether it has more than servers and files, and so needs the views that are downloaded on demand.
+    pub fn needs_further_views(&self) -> bool {
+        !self.services.is_empty() || !self.zones.is_empty()
+    }
+
     /// The number of columns, including the backup's.
     pub fn width(&self) -> usize {
         self.columns.len() + usize::from(self.backup_place.is_some())
@@ -235,9 +247,13 @@ impl Grid {
     /// Why the table has no room for what a command would add.
     pub fn limit(&self, command: &Command) -> Option<String> {
         match command {
-            Command::AddServer { .. } if self.columns.len() >= ADDED_SERVERS_LIMIT => Some(format!(
-                "This page has room for {ADDED_SERVERS_LIMIT} servers, dead ones included. Remove one through its menu (⋮), or open the lab."
-            )),
+            Command::AddServer { .. } | Command::AddServerToTier { .. }
+                if self.columns.len() >= ADDED_SERVERS_LIMIT =>
+            {
+                Some(format!(
+                    "This page has room for {ADDED_SERVERS_LIMIT} servers, dead ones included. Remove one through its menu (⋮), or open the lab."
+                ))
+            }
             Command::Write { file, .. }
                 if self.files().filter(|row| row.name != *file).count() >= ADDED_FILES_LIMIT =>
             {

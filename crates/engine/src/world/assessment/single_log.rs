@@ -264,7 +264,7 @@ impl Assessor<'_> {
         }
         let placed = self.cluster.catalogue.spec(group).map(|spec| &spec.placement);
         if placed == Some(&GroupPlacement::Everyone) {
-            return self.cluster.servers.ids().collect();
+            return self.cluster.servers.ids().filter(|server| self.cluster.may_hold(*server, group)).collect();
         }
         let status = self.cluster.group_status(group);
         status.iter().flat_map(GroupStatus::servers).chain(instances.iter().copied()).collect()

@@ -45,12 +45,17 @@ impl ClusterState {
         }
     }
 
-    /// Checks that there are enough servers for a new file's protocol.
+    /// Checks that a new file stays in its tier, and that there are enough servers for its protocol.
     pub fn check_spread(&self, name: &str, placement: Placement) -> Result<(), CommandError> {
         let copies = if let Placement::Ring { factor } = placement.fixed() { Some(usize::from(factor)) } else { None };
-        let protocol = self.settings.group_of_file(name, placement).protocol;
-        let conflict = protocol.conflict(&self.settings.policy, copies, self.servers.count());
-        conflict.map_or(Ok(()), |(_, reason)| Err(CommandError::ImpossibleSetting(reason)))
+        let GroupSpec { protocol, tier, .. } = self.settings.group_of_file(name, placement);
+        if let Placement::Adjustable(first) = placement.adjustable()
+            && let Some(server) = first.named_server()
+        {
+            self.settings.tiers.check_admits(tier, server)?;
+        }
+        let conflict = protocol.conflict(&self.settings.policy, copies, self.server_count(tier));
+        conflict.map_or(Ok(()), |(_, reason)| Err(self.tier_conflict(tier, reason)))
     }
 
     /// Checks that `servers` servers are enough for every leaderless file under this policy.

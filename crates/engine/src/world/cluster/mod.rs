@@ -10,6 +10,7 @@ pub(crate) mod leaders;
 mod protocols;
 mod servers;
 mod services;
+mod tiers;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

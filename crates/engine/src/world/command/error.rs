@@ -9,7 +9,7 @@ use crate::sim::{ClientId, CoordinatorId, DRIFT_LIMIT_PPM, NodeId, SERVERS_LIMIT
 pub const FILES_LIMIT: usize = 100_000;
 
 /// The maximum number of files whose copies can change. Each has a group of its own.
-pub(crate) const ADJUSTABLE_FILES_LIMIT: usize = 1_000;
+pub const ADJUSTABLE_FILES_LIMIT: usize = 1_000;
 
 /// The maximum file size, in bytes: 4 MiB.
 pub const FILE_SIZE_LIMIT_BYTES: u64 = crate::client::CONTENT_LIMIT_BYTES;
@@ -230,6 +230,24 @@ pub enum CommandError {
     BadQueue(u16),
     #[error("traffic must be 0 to {CALLS_PER_SECOND_LIMIT} calls per second, not {0}")]
     BadTraffic(u32),
+    #[error("there is no tier named {}; {}", crate::text::quoted(.tier), known_tiers(.known))]
+    NoSuchTier { tier: String, known: Vec<String> },
+    #[error("{server} is not in the tier {tier}; name one of that tier's servers")]
+    OutsideTier { server: ServerId, tier: String },
+    #[error("{server} is the last server of the tier {tier}; add another one to that tier first")]
+    LastInTier { server: ServerId, tier: String },
+    #[error(
+        "{instances} instances need {instances} servers, and the tier {tier} has {servers}; add a server to it, or ask for fewer"
+    )]
+    TierTooSmall { instances: usize, tier: String, servers: usize },
+}
+
+fn known_tiers(known: &[String]) -> String {
+    if known.is_empty() {
+        "declare it in cluster.tiers".to_owned()
+    } else {
+        format!("the cluster has {}", crate::text::listed(known))
+    }
 }
 
 /// Lists a protocol's changeable settings, as a suffix for the error about an unknown one.

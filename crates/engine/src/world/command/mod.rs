@@ -462,9 +462,22 @@ pub enum Command {
         /// The name of the service.
         service: String,
     },
+    /// Adds a server to a tier. By default it goes to the one of the tier's zones that has the fewest of its servers.
+    AddServerToTier {
+        /// The name of the tier.
+        tier: String,
+        /// The zone of the new server.
+        zone: Option<ZoneId>,
+    },
 }
 
 impl Command {
+    /// Whether it adds a server, to a tier or to none.
+    #[must_use]
+    pub fn adds_server(&self) -> bool {
+        matches!(self, Self::AddServer { .. } | Self::AddServerToTier { .. })
+    }
+
     /// The service that it adds, changes, removes or calls.
     #[must_use]
     pub fn service(&self) -> Option<&str> {

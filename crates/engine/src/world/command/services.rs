@@ -25,6 +25,8 @@ pub enum ServiceOption {
     Capacity(Option<u32>),
     /// How many calls can wait at an instance. The default is 20.
     Queue(u16),
+    /// The name of the tier to which its instances are kept. By default they may run on any server.
+    Tier(Option<String>),
 }
 
 impl ServiceOption {
@@ -69,6 +71,8 @@ impl fmt::Display for ServiceOption {
             Self::Mode(protocol) => write!(formatter, "is {}", protocol.title()),
             Self::Reads(Some(file)) => write!(formatter, "reads {file}"),
             Self::Reads(None) => write!(formatter, "reads no file"),
+            Self::Tier(Some(tier)) => write!(formatter, "runs in the tier {tier}"),
+            Self::Tier(None) => write!(formatter, "may run on any server"),
             Self::ReadFrom(ReadTarget::Primary) => write!(formatter, "reads from the primary"),
             Self::ReadFrom(ReadTarget::Nearest) => write!(formatter, "reads the nearest copy"),
             Self::ReadFrom(ReadTarget::Any) => write!(formatter, "reads any copy"),

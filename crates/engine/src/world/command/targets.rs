@@ -21,15 +21,16 @@ impl Command {
             | Self::CutOneWay { .. }
             | Self::Partition { .. }
             | Self::ZoneOutage { .. }
-            | Self::SkewClock { .. }
             | Self::CrashCoordinator { .. }
             | Self::ForceTimeout { .. }
             | Self::DropMessage { .. }
             | Self::BeginChaos { .. } => true,
             Self::Backup { action, .. } => matches!(action, BackupAction::Break | BackupAction::Destroy),
+            Self::SkewClock { offset_us, drift_ppm, .. } => *offset_us != 0 || *drift_ppm != 0,
             Self::SetDisk { condition, .. } => condition.full || condition.slow_factor > 1,
             Self::SetLink { quality, .. } => *quality != LinkQuality::default(),
             Self::AddServer { .. }
+            | Self::AddServerToTier { .. }
             | Self::RemoveServer { .. }
             | Self::Write { .. }
             | Self::Read { .. }
@@ -83,6 +84,7 @@ impl Command {
             | Self::BeginChaos { .. }
             | Self::Backup { .. }
             | Self::AddServer { .. }
+            | Self::AddServerToTier { .. }
             | Self::RemoveServer { .. }
             | Self::Write { .. }
             | Self::Read { .. }
@@ -113,7 +115,7 @@ impl Command {
             | Self::SetCopies { .. }
             | Self::EndChaos => return None,
         };
-        (self.is_fault() && repair != *self).then_some(repair)
+        self.is_fault().then_some(repair)
     }
 
     /// The nodes that it is aimed at. The sender of a request and the placement of a file don't count.
@@ -191,6 +193,7 @@ impl Command {
             | Self::SetService { .. }
             | Self::SetTraffic { .. }
             | Self::AddServer { .. }
+            | Self::AddServerToTier { .. }
             | Self::HealAll
             | Self::SetPolicy { .. }
             | Self::SetWorkload { .. }

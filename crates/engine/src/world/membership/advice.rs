@@ -115,12 +115,22 @@ pub struct Advice {
     pub(crate) promotes_outsider: bool,
     /// A leader that the coordinator no longer names, but that still takes requests from the clients that know it.
     pub(crate) former_leader: Option<ServerId>,
+    /// The name of the tier that a new server has to join.
+    pub(crate) tier: Option<String>,
 }
 
 impl Advice {
     pub(crate) fn new(file: &str, blocker: Blocker, intervention: Intervention) -> Self {
         let file = file.to_owned();
-        Self { file, blocker, intervention, blocks_writes: false, promotes_outsider: false, former_leader: None }
+        Self {
+            file,
+            blocker,
+            intervention,
+            blocks_writes: false,
+            promotes_outsider: false,
+            former_leader: None,
+            tier: None,
+        }
     }
 
     /// The command that follows the advice.
@@ -143,7 +153,10 @@ impl Advice {
                 Command::SetTraffic { service: self.file.clone(), calls_per_second }
             }
             Intervention::RepairDisk(server) => Command::SetDisk { server, condition: DiskCondition::default() },
-            Intervention::AddServer => Command::AddServer { zone: None },
+            Intervention::AddServer => match self.tier.clone() {
+                Some(tier) => Command::AddServerToTier { tier, zone: None },
+                None => Command::AddServer { zone: None },
+            },
             Intervention::RemoveKilled(server) | Intervention::RemoveFull(server) => Command::RemoveServer { server },
             Intervention::DropCopy(server, left) => {
                 Command::SetCopies { file: self.file.clone(), copies: CopyCount::Exactly(left), server: Some(server) }
@@ -168,8 +181,13 @@ impl Advice {
             Intervention::RaiseCopies(count) => format!("Keep {count} copies of {}", self.file),
             Intervention::ForceConfiguration(..) => for_one_file(),
             Intervention::Promote(..) if self.promotes_outsider => for_one_file(),
-            other => other.to_string(),
+            other => format!("{other}{}", self.tier_phrase("to")),
         }
+    }
+
+    /// Words such as " to the tier db", if a new server has to join one.
+    pub(crate) fn tier_phrase(&self, preposition: &str) -> String {
+        self.tier.as_ref().map_or_default(|tier| format!(" {preposition} the tier {tier}"))
     }
 
     /// What the file waits for and what the action risks, without the action itself.
@@ -203,7 +221,7 @@ impl Advice {
             Intervention::DropCopy(server, _) | Intervention::RemoveFull(server) => {
                 format!("{server}, whose other files leave no room for it")
             }
-            Intervention::AddServer => "a free server".to_owned(),
+            Intervention::AddServer => format!("a free server{}", self.tier_phrase("in")),
             Intervention::RemoveKilled(server) | Intervention::RestartKilled(server) => {
                 format!("{server}, which was killed")
             }
@@ -236,7 +254,7 @@ impl fmt::Display for Advice {
         // The command `force_configuration` is for all files, and can lose the others.
         let is_forced = matches!(self.intervention, Intervention::ForceConfiguration(..));
         let scope = if is_forced { " for this file alone, with the command take_over" } else { "" };
-        write!(formatter, "{} {}{scope}.", self.reason(), self.intervention)
+        write!(formatter, "{} {}{}{scope}.", self.reason(), self.intervention, self.tier_phrase("to"))
     }
 }
 

@@ -10,7 +10,7 @@ use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
 impl Planner<'_> {
-    /// Every server, as this file or a new one sees it.
+    /// Every server that may hold this file, as that sees it. Without a file, every server as a new one sees it.
     pub(super) fn all_candidates(&self, file: Option<FileId>) -> Vec<Candidate> {
         let cluster = self.cluster;
         let group = file.and_then(|file| cluster.catalogue.group(file));
@@ -56,7 +56,8 @@ impl Planner<'_> {
             };
             Candidate { id, zone: server.zone(), condition, standing, is_suspected: !cluster.is_available(id), load: 0 }
         };
-        cluster.servers.iter().map(candidate).collect()
+        let servers = cluster.servers.iter().filter(|(id, _)| group.is_none_or(|group| cluster.may_hold(*id, group)));
+        servers.map(candidate).collect()
     }
 
     /// Whether a server can't get a group's updates, or can't take part in choosing its leader.

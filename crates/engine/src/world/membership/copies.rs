@@ -10,7 +10,7 @@ use super::Planner;
 use super::choice::{Candidate, Choice, Condition, Wish};
 use crate::event::MAIN_GROUP;
 use crate::replication::{CopyCount, GroupPlacement, Ring};
-use crate::sim::{FileId, GroupId, ServerId};
+use crate::sim::{FileId, GroupId, ServerId, TierId};
 use crate::world::command::error::CommandError;
 use crate::world::command::{FirstCopies, Placement};
 use crate::world::state::server::Server;
@@ -61,21 +61,36 @@ impl Planner<'_> {
             "a file wants at least the copies that a write needs"
         );
         debug_assert!(servers.iter().all(|server| self.is_staying(*server)), "a leaving server gets no copy");
+        debug_assert!(servers.iter().all(|server| self.cluster.may_hold(*server, group)), "a file stays in its tier");
     }
 
     /// The servers of a new file, which needs `fewest` of them for a write.
     pub fn first_assignment(&self, name: &str, first: FirstCopies, fewest: usize) -> FirstAssignment {
         let copies = at_least(Placement::Adjustable(first).copies(), fewest);
-        let count = self.count_of(copies);
+        let tiers = &self.cluster.settings.tiers;
+        let tier = tiers.file_tier(name);
+        let count = self.count_of(copies, tier);
         let wish = first.named_server().map(Wish::Named);
-        let candidates = &self.candidates(None, &Loads::default());
-        let choice = Choice { candidates, count, required: fewest.max(1), wish, has_source: true };
+        let mut candidates = self.candidates(None, &Loads::default());
+        candidates.retain(|server| tiers.admits(tier, server.id));
+        let choice = Choice { candidates: &candidates, count, required: fewest.max(1), wish, has_source: true };
         let servers = choice.first_servers(&self.preferred_servers(name, first), copies == CopyCount::EveryServer);
         FirstAssignment { copies, servers }
     }
 
     /// The servers that a new file takes in a healthy cluster, in that order.
     fn preferred_servers(&self, name: &str, first: FirstCopies) -> Vec<ServerId> {
+        let mut usual = self.usual_servers(name, first);
+        match self.cluster.settings.first_servers.get(name) {
+            Some(named) if first.named_server().is_none() => {
+                usual.retain(|server| !named.contains(server));
+                [named.clone(), usual].concat()
+            }
+            _ => usual,
+        }
+    }
+
+    fn usual_servers(&self, name: &str, first: FirstCopies) -> Vec<ServerId> {
         match first {
             FirstCopies::EveryServer => {
                 let leader = self.cluster.group_status(MAIN_GROUP).and_then(|status| status.leader);
@@ -83,7 +98,8 @@ impl Planner<'_> {
             }
             FirstCopies::OneServer(named) | FirstCopies::Including(named, _) => vec![named],
             FirstCopies::Count(_) => {
-                let zones = self.staying_servers().filter_map(|id| Some((id, self.cluster.servers.get(id)?.zone())));
+                let servers = self.eligible_servers(self.cluster.settings.tiers.file_tier(name));
+                let zones = servers.filter_map(|id| Some((id, self.cluster.servers.get(id)?.zone())));
                 Ring::new(self.cluster.settings.ring, zones)
                     .members(self.cluster.settings.ring.shard_of(name), usize::MAX)
             }
@@ -125,7 +141,7 @@ impl Planner<'_> {
             Choice { wish: named.map(Wish::Named), ..self.choice(&next, &candidates) }.servers(&next.servers);
         if let Some(server) = named.filter(|server| !next.servers.contains(server)) {
             let has_running_server = next.servers.iter().any(|other| self.cluster.servers.is_up(*other));
-            if !has_running_server || next.servers.len() < self.count_of(copies) {
+            if !has_running_server || next.servers.len() < self.count_of(copies, self.cluster.tier(next.group)) {
                 return Err(CommandError::NoFreeServer { server, file: name });
             }
         }
@@ -136,7 +152,9 @@ impl Planner<'_> {
     fn check_named_server(&self, next: &Assignment, server: ServerId) -> Result<(), CommandError> {
         self.cluster.servers.get(server).ok_or(CommandError::NoSuchServer(server))?;
         let file = self.cluster.file_name(next.file).to_owned();
-        let count = self.count_of(next.copies);
+        let tier = self.cluster.tier(next.group);
+        self.cluster.settings.tiers.check_admits(tier, server)?;
+        let count = self.count_of(next.copies, tier);
         if next.servers.contains(&server) {
             if count > next.servers.len() || next.copies == CopyCount::EveryServer {
                 return Err(CommandError::HasCopy { server, file });
@@ -178,7 +196,7 @@ impl Planner<'_> {
     }
 
     pub(super) fn choice<'a>(&self, wanted: &Assignment, candidates: &'a [Candidate]) -> Choice<'a> {
-        let count = self.count_of(wanted.copies);
+        let count = self.count_of(wanted.copies, self.cluster.tier(wanted.group));
         let required =
             if wanted.copies == CopyCount::EveryServer { count } else { self.cluster.fewest_members(wanted.group) };
         let has_source =
@@ -209,9 +227,9 @@ impl Planner<'_> {
         Some(Assignment { file, group, copies, servers: servers.clone() })
     }
 
-    fn count_of(&self, copies: CopyCount) -> usize {
+    fn count_of(&self, copies: CopyCount, tier: Option<TierId>) -> usize {
         match copies {
-            CopyCount::EveryServer => self.staying_servers().count(),
+            CopyCount::EveryServer => self.eligible_servers(tier).count(),
             CopyCount::Exactly(count) => count.into(),
         }
     }

@@ -5,12 +5,13 @@
 //! - A service has at least one instance and at most the wanted number, each on a server of its own that stays.
 //! - It has fewer than the wanted number only if no server is free.
 //! - An instance on a running server that stays is moved or stopped only by a command for its service.
+//! - A service with a tier is placed only on that tier's servers.
 
 use std::collections::BTreeSet;
 
 use super::Planner;
 use super::choice::{Candidate, Choice, Condition, Standing, Wish};
-use crate::sim::{FileId, GroupId, ServerId};
+use crate::sim::{FileId, GroupId, ServerId, TierId};
 use crate::world::command::error::CommandError;
 
 /// Checks the servers that were chosen from `hosts`. A command may have `named` one to give up its instance.
@@ -30,13 +31,19 @@ fn assert_placement(hosts: &[Candidate], wanted: u8, servers: &[ServerId], named
 
 impl Planner<'_> {
     /// The servers of a new service, of which the first is its primary.
-    pub fn first_instances(&self, count: u8, named: &[ServerId]) -> Result<Vec<ServerId>, CommandError> {
-        self.check_instance_count(count)?;
+    pub fn first_instances(
+        &self,
+        count: u8,
+        named: &[ServerId],
+        tier: Option<TierId>,
+    ) -> Result<Vec<ServerId>, CommandError> {
+        self.check_instance_count(count, tier)?;
         if named.len() > count.into() || named.iter().collect::<BTreeSet<_>>().len() < named.len() {
             return Err(CommandError::BadInstanceServers);
         }
-        named.iter().try_for_each(|server| self.check_new_host(*server))?;
+        named.iter().try_for_each(|server| self.check_new_host(*server, tier))?;
         let mut hosts = self.hosts(None);
+        hosts.retain(|host| self.cluster.settings.tiers.admits(tier, host.id));
         for host in hosts.iter_mut().filter(|host| named.contains(&host.id)) {
             host.standing = Standing::InSync;
         }
@@ -53,7 +60,8 @@ impl Planner<'_> {
         count: u8,
         named: Option<ServerId>,
     ) -> Result<Vec<ServerId>, CommandError> {
-        self.check_instance_count(count)?;
+        let tier = self.cluster.tier(group);
+        self.check_instance_count(count, tier)?;
         let mut servers = self.cluster.instance_servers(group);
         servers.retain(|server| self.is_staying(*server));
         if let Some(server) = named {
@@ -64,7 +72,7 @@ impl Planner<'_> {
                 (false, core::cmp::Ordering::Less) => return Err(CommandError::NoInstance { server, service }),
                 (true, _) => servers.retain(|other| *other != server),
                 (false, _) => {
-                    self.check_new_host(server)?;
+                    self.check_new_host(server, tier)?;
                     servers.push(server);
                 }
             }
@@ -101,17 +109,34 @@ impl Planner<'_> {
         (servers != current).then_some(servers)
     }
 
-    fn check_instance_count(&self, count: u8) -> Result<(), CommandError> {
-        let servers = self.staying_servers().count();
+    /// Checks that a service's instances can move to a tier. Listed ones never move, so they have to be there already.
+    pub fn check_tier_change(&self, service: FileId, tier: Option<TierId>) -> Result<(), CommandError> {
+        if let Some(wanted) = self.cluster.services.all.get(&service).and_then(|state| state.wanted) {
+            return tier.map_or(Ok(()), |tier| self.check_instance_count(wanted, Some(tier)));
+        }
+        let listed = self.cluster.instance_servers(self.assessor.group_of(service));
+        listed.into_iter().try_for_each(|server| self.cluster.settings.tiers.check_admits(tier, server))
+    }
+
+    fn check_instance_count(&self, count: u8, tier: Option<TierId>) -> Result<(), CommandError> {
+        let servers = self.eligible_servers(tier).count();
         match usize::from(count) {
             0 => Err(CommandError::NoInstances),
+            instances
+                if let Some(tier) = tier
+                    && instances > servers =>
+            {
+                let tier = self.cluster.settings.tiers.name(tier).to_owned();
+                Err(CommandError::TierTooSmall { instances, tier, servers })
+            }
             instances if instances > servers => Err(CommandError::TooManyInstances { instances, servers }),
             _ => Ok(()),
         }
     }
 
-    fn check_new_host(&self, server: ServerId) -> Result<(), CommandError> {
+    fn check_new_host(&self, server: ServerId, tier: Option<TierId>) -> Result<(), CommandError> {
         self.cluster.check_up(server)?;
+        self.cluster.settings.tiers.check_admits(tier, server)?;
         if self.is_staying(server) { Ok(()) } else { Err(CommandError::AlreadyLeaving(server)) }
     }
 
@@ -137,7 +162,8 @@ impl Planner<'_> {
             let services = cluster.settings.services.iter().filter(|service| service.servers.contains(&id)).count();
             Candidate { condition, standing, load: services - usize::from(assigned.contains(&id)), ..server }
         };
-        self.all_candidates(None).into_iter().filter(|server| self.is_staying(server.id)).map(host).collect()
+        let is_eligible = |id| self.is_staying(id) && group.is_none_or(|group| cluster.may_hold(id, group));
+        self.all_candidates(None).into_iter().filter(|server| is_eligible(server.id)).map(host).collect()
     }
 
     /// A killed server whose instance is going to start on a free one.
@@ -150,7 +176,8 @@ impl Planner<'_> {
 
     pub(super) fn has_free_host(&self, group: GroupId) -> bool {
         let assigned = self.cluster.instance_servers(group);
-        self.staying_servers().any(|server| self.cluster.servers.is_up(server) && !assigned.contains(&server))
+        self.eligible_servers(self.cluster.tier(group))
+            .any(|server| self.cluster.servers.is_up(server) && !assigned.contains(&server))
     }
 }
 

@@ -65,7 +65,7 @@ impl Planner<'_> {
             let is_known = !self.cluster.description(group).has(Property::Opaque);
             let Stall { blocker, intervention } =
                 self.stall_of_peers(file, group).or_else(|| self.vacancy_on_ring(file, group)).filter(|_| is_known)?;
-            return Some(Advice::new(self.cluster.file_name(file), blocker, intervention));
+            return Some(self.advice_on(file, blocker, intervention));
         }
         let unformed = || GroupStatus::from(&Membership::default());
         let status = self.cluster.group_status(group).unwrap_or_else(unformed);
@@ -74,7 +74,7 @@ impl Planner<'_> {
             self.cluster.servers.ids().filter(|server| !self.is_staying(*server)).chain(self.donor(file)).collect();
         let chosen = match &self.cluster.catalogue.spec(group)?.placement {
             GroupPlacement::Adjustable(servers) | GroupPlacement::Fixed(servers) => servers.clone(),
-            GroupPlacement::Everyone => self.staying_servers().collect(),
+            GroupPlacement::Everyone => self.eligible_servers(self.cluster.tier(group)).collect(),
             GroupPlacement::Ring { .. } if status.quorum.is_some() => self.cluster.catalogue.members(group).to_vec(),
             GroupPlacement::Ring { .. } => status.servers().filter(|server| self.is_staying(*server)).collect(),
         };
@@ -104,8 +104,20 @@ impl Planner<'_> {
         let is_outsider = |server| status.servers().all(|member| member != server);
         let promotes_outsider = matches!(intervention, Intervention::Promote(server, _) if is_outsider(server))
             && matches!(self.cluster.catalogue.spec(group)?.placement, GroupPlacement::Ring { .. });
-        let advice = Advice::new(self.cluster.file_name(file), blocker, intervention);
-        Some(Advice { blocks_writes, promotes_outsider, ..advice })
+        let advice = self.advice_on(file, blocker, intervention);
+        let former_leader = status.leader.filter(|leader| self.takes_writes_unlisted(*leader, group));
+        Some(Advice { blocks_writes, promotes_outsider, former_leader, ..advice })
+    }
+
+    fn takes_writes_unlisted(&self, leader: ServerId, group: GroupId) -> bool {
+        let cluster = self.cluster;
+        let instance = cluster.servers.instance(leader, group);
+        cluster.is_appointed(group)
+            && cluster.is_electing(group)
+            && cluster.servers.is_up(leader)
+            && cluster.has_client(leader)
+            && cluster.claims_to_lead(leader, group)
+            && !instance.is_some_and(Instance::has_stepped_down)
     }
 
     /// A chain takes in a new server before it can know that its disk is faulty, or that clients can't reach it.

@@ -4,6 +4,7 @@
 //! the next step. The runtime performs it, and publishes the result in the catalogue.
 //!
 //! - Every adjustable file has a wanted number of copies, and that is at least what a write needs.
+//! - A file or a service with a tier gets only that tier's servers, of which at least one stays.
 //! - A server that is leaving gets no new copy, and is removed only when no file needs it.
 //! - A takeover that may lose writes needs an operator's command, which may be a restore.
 
@@ -30,8 +31,10 @@ use std::collections::BTreeSet;
 use super::assessment::Assessor;
 use super::cluster::ClusterState;
 use super::requests::Requests;
+use super::state::server::Server;
+use super::status::ServerStatus;
 use crate::replication::CopyCount;
-use crate::sim::{FileId, ServerId, SharedMap, ZoneId};
+use crate::sim::{FileId, ServerId, SharedMap, TierId, ZoneId};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ClusterMembership {
@@ -110,6 +113,23 @@ impl<'a> Planner<'a> {
 
     fn staying_servers(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.cluster.servers.ids().filter(|server| self.is_staying(*server))
+    }
+
+    /// The servers that stay, and that are in this tier if there is one.
+    fn eligible_servers(&self, tier: Option<TierId>) -> impl Iterator<Item = ServerId> + '_ {
+        self.staying_servers().filter(move |server| self.cluster.settings.tiers.admits(tier, *server))
+    }
+
+    /// Of a tier's zones that have power, the first with the fewest of its servers.
+    pub fn emptiest_tier_zone(&self, tier: TierId) -> Option<ZoneId> {
+        let servers = self.eligible_servers(Some(tier)).filter_map(|server| self.cluster.servers.get(server));
+        let zones: Vec<ZoneId> = servers.map(Server::zone).collect();
+        let population = |zone: ZoneId| {
+            let in_zone = self.cluster.servers_of(zone, |status| status != ServerStatus::Killed);
+            in_zone.into_iter().filter(|server| self.cluster.settings.tiers.admits(Some(tier), *server)).count()
+        };
+        let powered = zones.into_iter().filter(|zone| !self.cluster.zones_without_power.contains(zone));
+        powered.min_by_key(|zone| (population(*zone), *zone))
     }
 
     /// The first of the zones with the fewest servers, preferring those that have power. An initial zone counts even if

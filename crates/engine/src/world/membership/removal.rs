@@ -3,7 +3,7 @@
 use super::Planner;
 use crate::event::MAIN_GROUP;
 use crate::replication::{Change, FileMap, GroupPlacement, GroupSpec, GroupStatus, Instance};
-use crate::sim::{FileId, GroupId, ServerId, Time};
+use crate::sim::{FileId, GroupId, ServerId, TierId, Time};
 use crate::world::command::Placement;
 use crate::world::command::error::CommandError;
 
@@ -184,7 +184,9 @@ impl Planner<'_> {
     fn can_move(&self, server: ServerId, group: GroupId) -> bool {
         let placement = self.cluster.catalogue.spec(group).map(|spec| &spec.placement);
         matches!(placement, Some(GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)))
-            && self.staying_servers().any(|other| other != server && self.cluster.servers.is_up(other))
+            && self
+                .eligible_servers(self.cluster.tier(group))
+                .any(|other| other != server && self.cluster.servers.is_up(other))
     }
 
     fn has_other_in_sync_up(&self, server: ServerId, group: GroupId) -> bool {
@@ -204,9 +206,24 @@ impl Planner<'_> {
     /// How many servers a write needs, if the others are fewer than that.
     pub fn members_lacking_without(&self, server: ServerId) -> Option<usize> {
         let cluster = self.cluster;
-        let needed = cluster.catalogue.groups().map(|(group, _)| cluster.fewest_members(group)).max().unwrap_or(1);
-        let others = self.staying_servers().filter(|other| *other != server && cluster.is_available(*other)).count();
-        (needed > 1 && others < needed && cluster.servers.is_up(server)).then_some(needed)
+        let lacking = |tier: Option<TierId>| {
+            let groups = cluster.catalogue.groups().filter(|(_, spec)| spec.tier == tier);
+            let needed = groups.map(|(group, _)| cluster.fewest_members(group)).max()?;
+            let others = self.eligible_servers(tier).filter(|other| *other != server && cluster.is_available(*other));
+            (needed > 1 && others.count() < needed && cluster.servers.is_up(server)).then_some(needed)
+        };
+        lacking(cluster.settings.tiers.server_tier(server)).or_else(|| lacking(None))
+    }
+
+    /// Checks that a server has no job that would be left without one. Only an operator can move these.
+    pub(super) fn check_other_jobs(&self, server: ServerId) -> Result<(), CommandError> {
+        let tiers = &self.cluster.settings.tiers;
+        if let Some(tier) = tiers.server_tier(server)
+            && self.eligible_servers(Some(tier)).eq([server])
+        {
+            return Err(CommandError::LastInTier { server, tier: tiers.name(tier).to_owned() });
+        }
+        Ok(())
     }
 
     pub(super) fn check_removal(&self, server: ServerId) -> Result<(), CommandError> {
@@ -218,6 +235,7 @@ impl Planner<'_> {
         if self.staying_servers().eq([server]) {
             return Err(CommandError::LastServer);
         }
+        self.check_other_jobs(server)?;
         let only_here = cluster.catalogue.entries().find(|(file, entry)| {
             entry.placement == Some(Placement::OneServer(server)) && self.single_copy_exists(server, entry.group, *file)
         });
@@ -226,6 +244,8 @@ impl Planner<'_> {
         }
         let others = self.staying_servers().count() - 1;
         cluster.check_spread_under(&cluster.settings.policy, others)?;
+        let others_in = |tier| self.eligible_servers(Some(tier)).filter(|other| *other != server).count();
+        cluster.check_tier_sizes(&cluster.settings.policy, others_in)?;
         if let Some(file) = self.assessor.file_that_needs(server) {
             let is_only_member = cluster.catalogue.members(self.assessor.group_of(file)) == [server];
             let file = cluster.file_name(file).to_owned();
@@ -253,8 +273,10 @@ impl Planner<'_> {
         let is_replacement =
             |other: &ServerId| *other != server && self.is_staying(*other) && self.cluster.is_available(*other);
         let mut services = self.cluster.settings.services.iter();
-        let can_move =
-            |name: &str| self.is_placed(name) && self.cluster.servers.ids().any(|other| is_replacement(&other));
+        let can_move = |name: &str| {
+            let tier = self.cluster.find_service(name).ok().and_then(|(_, group)| self.cluster.tier(group));
+            self.is_placed(name) && self.eligible_servers(tier).any(|other| is_replacement(&other))
+        };
         let service = services.find(|one| {
             one.servers.contains(&server) && !one.servers.iter().any(is_replacement) && !can_move(&one.name)
         })?;

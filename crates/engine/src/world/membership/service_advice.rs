@@ -69,7 +69,8 @@ impl Planner<'_> {
     fn more_active_instances(&self, service: FileId, needed: usize) -> Vec<Intervention> {
         let cluster = self.cluster;
         let state = &cluster.services.all[&service];
-        if needed > self.staying_servers().count() + NEW_SERVERS_LIMIT {
+        let eligible = || self.eligible_servers(cluster.tier(state.group));
+        if needed > eligible().count() + NEW_SERVERS_LIMIT {
             return Vec::new();
         }
         let mut steps = Vec::new();
@@ -78,9 +79,9 @@ impl Planner<'_> {
         }
         let assigned = cluster.instance_servers(state.group);
         steps.extend(assigned.iter().filter_map(|server| self.start_again(*server)));
-        let running = self.staying_servers().filter(|server| cluster.servers.is_up(*server)).count();
+        let running = eligible().filter(|server| cluster.servers.is_up(*server)).count();
         if running < needed {
-            steps.extend(self.staying_servers().filter_map(|server| self.start_again(server)));
+            steps.extend(eligible().filter_map(|server| self.start_again(server)));
             steps.push(Intervention::AddServer);
         }
         if assigned.len() < needed {
@@ -150,9 +151,10 @@ impl Planner<'_> {
         let CopyCount::Exactly(copies) = self.membership.wanted_copies(file)? else { return None };
         // A majority of two is both.
         let needed = if cluster.elects_leader(self.assessor.group_of(file)) { 3 } else { 2 };
-        let running = self.staying_servers().filter(|server| cluster.servers.is_up(*server)).count();
+        let eligible = || self.eligible_servers(cluster.tier(self.assessor.group_of(file)));
+        let running = eligible().filter(|server| cluster.servers.is_up(*server)).count();
         let step = if running < needed.into() {
-            self.staying_servers().find_map(|server| self.start_again(server)).unwrap_or(Intervention::AddServer)
+            eligible().find_map(|server| self.start_again(server)).unwrap_or(Intervention::AddServer)
         } else if copies < needed {
             Intervention::RaiseCopies(needed)
         } else {
@@ -181,7 +183,16 @@ impl Planner<'_> {
         })
     }
 
-    fn advice_on(&self, file: FileId, blocker: Blocker, intervention: Intervention) -> Advice {
-        Advice::new(self.cluster.file_name(file), blocker, intervention)
+    /// Fits an intervention to where a file or a service may be, and to the other jobs of its server.
+    pub(super) fn advice_on(&self, file: FileId, blocker: Blocker, intervention: Intervention) -> Advice {
+        let intervention = match intervention {
+            Intervention::RemoveKilled(server) if self.check_other_jobs(server).is_err() => {
+                Intervention::RestartKilled(server)
+            }
+            other => other,
+        };
+        let tier = self.cluster.tier(self.assessor.group_of(file)).filter(|_| intervention == Intervention::AddServer);
+        let tier = tier.map(|tier| self.cluster.settings.tiers.name(tier).to_owned());
+        Advice { tier, ..Advice::new(self.cluster.file_name(file), blocker, intervention) }
     }
 }

@@ -178,6 +178,7 @@ impl Planner<'_> {
         if !cluster.description(group).has_leader() {
             return Err(CommandError::NothingToTakeOver(name));
         }
+        cluster.settings.tiers.check_admits(cluster.tier(group), server)?;
         if cluster.fixed_servers(group).is_some_and(|servers| !servers.contains(&server)) {
             return Err(CommandError::NoInstance { server, service: name });
         }

@@ -19,14 +19,13 @@ impl Planner<'_> {
     pub fn roster(&self, group: GroupId) -> Option<Roster> {
         let spec = self.cluster.catalogue.spec(group)?;
         let mut fallbacks = None;
+        let is_eligible = |id: ServerId| !self.membership.leaving.contains(&id) && self.cluster.may_hold(id, group);
         let members: Vec<ServerId> = match &spec.placement {
-            GroupPlacement::Everyone => {
-                self.cluster.servers.ids().filter(|id| !self.membership.leaving.contains(id)).collect()
-            }
+            GroupPlacement::Everyone => self.cluster.servers.ids().filter(|id| is_eligible(*id)).collect(),
             GroupPlacement::Fixed(servers) => servers.clone(),
             GroupPlacement::Adjustable(servers) => return self.roster_of_voters(group, servers),
             GroupPlacement::Ring { shard, factor } => {
-                let staying = self.cluster.servers.iter().filter(|(id, _)| !self.membership.leaving.contains(id));
+                let staying = self.cluster.servers.iter().filter(|(id, _)| is_eligible(*id));
                 let servers = staying.map(|(id, server)| (id, server.zone()));
                 let ring = Ring::new(self.cluster.settings.ring, servers);
                 let factor = *factor;

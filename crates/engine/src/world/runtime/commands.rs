@@ -88,7 +88,10 @@ impl World {
             | Command::EndPlan
             | Command::ByClient { .. }
             | Command::WithOptions { .. } => Ok(()),
-            Command::AddServer { zone } => self.add_server(zone),
+            Command::AddServer { zone } => self.add_server(zone, None),
+            Command::AddServerToTier { tier, zone } => {
+                self.add_server(zone, Some(self.cluster.settings.tiers.find(&tier)?))
+            }
             Command::RemoveServer { server } => self.remove_server(server),
             Command::SetCopies { file, copies, server } => {
                 self.set_copies(self.cluster.find_file(&file)?, copies, server)
@@ -206,6 +209,7 @@ impl World {
             change.apply(&mut policy);
         }
         self.cluster.check_spread_under(&policy, self.cluster.servers.count())?;
+        self.cluster.check_tier_sizes(&policy, |tier| self.cluster.server_count(Some(tier)))?;
         self.cluster.check_acks(&policy)?;
         Arc::make_mut(&mut self.cluster.settings).policy = policy;
         self.emit_as_cause(EventKind::PolicyChanged { changes });

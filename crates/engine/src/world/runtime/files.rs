@@ -18,6 +18,10 @@ impl World {
         request: FileRequest,
     ) -> Result<Option<OperationId>, CommandError> {
         let via = via.map(|server| self.cluster.status(server).map(|_| Target::Server(server))).transpose()?;
+        if let Some(Target::Server(server)) = via {
+            let tiers = &self.cluster.settings.tiers;
+            tiers.check_admits(tiers.file_tier(request.file()), server)?;
+        }
         let operation = match request {
             FileRequest::Write { file, content, placement } => self.write(by, via, &file, content, placement),
             FileRequest::Read { file, from } => self.read(by, via, &file, from),
@@ -50,7 +54,8 @@ impl World {
         let placement = entry.and_then(|entry| entry.placement).unwrap_or(placement);
         let copies = if let Placement::Ring { factor } = placement.fixed() { Some(usize::from(factor)) } else { None };
         let usual = protocol.description(&self.cluster.settings.policy).servers();
-        let mut servers = usual.map_or(self.cluster.servers.count(), |usual| copies.unwrap_or(usual));
+        let tier = self.cluster.settings.tiers.file_tier(request.file());
+        let mut servers = usual.map_or(self.cluster.server_count(tier), |usual| copies.unwrap_or(usual));
         let wanted = self.cluster.catalogue.find(request.file()).and_then(|file| self.membership.wanted_copies(file));
         if let Some(CopyCount::Exactly(count)) = wanted {
             servers = servers.min(count.into());
@@ -76,7 +81,7 @@ impl World {
         }
         let known = self.cluster.catalogue.find(name).map(|file| self.cluster.not_a_service(file, name)).transpose()?;
         if known.is_none() {
-            self.cluster.check_new_file(placement)?;
+            self.cluster.check_new_file(self.cluster.settings.granted_placement(name, placement))?;
             self.cluster.check_spread(name, placement)?;
         }
         self.reserve_bytes(size_bytes)?;
@@ -146,6 +151,7 @@ impl World {
 
     /// Adds a new file to the catalogue, and creates its group if needed.
     pub(super) fn add_to_catalogue(&mut self, name: &str, placement: Placement) -> FileId {
+        let placement = self.cluster.settings.granted_placement(name, placement);
         let spec = self.cluster.settings.group_of_file(name, placement);
         if let Placement::Adjustable(first) = placement
             && self.cluster.settings.can_adjust_copies(name)

@@ -1,8 +1,10 @@
 //! Performs the membership's steps: places copies, announces members, and adds and removes servers.
 
+use std::sync::Arc;
+
 use crate::event::EventKind;
 use crate::replication::{CopyCount, GroupPlacement, GroupSpec, Incarnation, Input, OperatorRequest, Voter};
-use crate::sim::{FileId, GroupId, NodeId, ServerId, ZoneId};
+use crate::sim::{FileId, GroupId, NodeId, ServerId, TierId, ZoneId};
 use crate::world::command::error::CommandError;
 use crate::world::command::{FirstCopies, Placement};
 use crate::world::engine::World;
@@ -12,13 +14,18 @@ use crate::world::membership::unmanaged::Roster;
 use crate::world::state::due::Due;
 
 impl World {
-    pub(super) fn add_server(&mut self, zone: Option<ZoneId>) -> Result<(), CommandError> {
+    pub(super) fn add_server(&mut self, zone: Option<ZoneId>, tier: Option<TierId>) -> Result<(), CommandError> {
         let server = self.cluster.servers.next_id().ok_or(CommandError::TooManyServers)?;
+        let zone = zone.or_else(|| self.planner().emptiest_tier_zone(tier?));
         let zone = zone.unwrap_or_else(|| self.planner().emptiest_zone());
         if self.cluster.zones_without_power.contains(&zone) {
             return Err(CommandError::NoPower(zone));
         }
         self.emit_as_cause(EventKind::ServerAdded { server, zone });
+        if let Some(tier) = tier {
+            Arc::make_mut(&mut self.cluster.settings).tiers.join(tier, server);
+            self.emit(EventKind::TierJoined { server, tier: self.cluster.settings.tiers.name(tier).to_owned() });
+        }
         self.with_coordinators(|node, now, out| node.add_server(now, server, zone, out));
         self.place_server(server, zone);
         let losses = self.cluster.network.keep_isolated(self.now, server.into());
@@ -80,6 +87,7 @@ impl World {
         if !self.cluster.servers.remove(server) {
             return;
         }
+        Arc::make_mut(&mut self.cluster.settings).tiers.leave(server);
         self.emit_as_cause(EventKind::ServerRemoved { server });
         self.on_disk_lost(server);
         self.drop_calls_of_stopped_servers();
@@ -152,7 +160,8 @@ impl World {
     pub(super) fn assign(&mut self, Assignment { file, group, copies, servers }: Assignment) {
         let Some(protocol) = self.cluster.catalogue.protocol(group) else { return };
         self.planner().assert_assignment(group, copies, &servers);
-        let spec = GroupSpec { placement: GroupPlacement::Adjustable(servers.clone()), protocol };
+        let tier = self.cluster.tier(group);
+        let spec = GroupSpec { placement: GroupPlacement::Adjustable(servers.clone()), protocol, tier };
         self.membership.on_assigned(file, copies);
         self.cluster.catalogue.set_spec(group, spec.clone());
         let mut servers = servers;

@@ -10,7 +10,7 @@ use crate::replication::{Change, ClientMessage, Edit, Request, Revision, WriteId
 use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId, Time, ZoneId};
 use crate::world::assessment::Assessor;
 use crate::world::command::Placement;
-use crate::world::command::error::FILES_LIMIT;
+
 use crate::world::engine::World;
 use crate::world::requests::edits::EditStep;
 use crate::world::requests::operations::{Operation, Requester, WaitingEdit};
@@ -268,7 +268,9 @@ impl World {
             }
             PlannedKind::Write { size_bytes, salt } => {
                 let new = known.is_none();
-                if new && self.cluster.catalogue.len() >= FILES_LIMIT {
+                if new
+                    && self.cluster.check_new_file(self.cluster.settings.granted_placement(&name, placement)).is_err()
+                {
                     return;
                 }
                 if self.reserve_bytes(size_bytes).is_err() {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::event::EventKind;
 use crate::replication::{GroupPlacement, GroupSpec, Incarnation, ProtocolKind};
-use crate::sim::{CoordinatorId, FileId, GroupId, ServerId};
+use crate::sim::{CoordinatorId, FileId, GroupId, ServerId, TierId};
 use crate::text::listed;
 use crate::world::command::error::{
     CALLS_PER_SECOND_LIMIT, CommandError, FILES_LIMIT, SERVICES_IN_RUN_LIMIT, SERVICES_LIMIT, is_valid_name,
@@ -26,10 +26,11 @@ impl World {
     ) -> Result<(), CommandError> {
         self.check_new_service(name)?;
         self.check_service_options(options)?;
-        let servers = self.planner().first_instances(instances, named)?;
+        let tier = self.chosen_tier(options, None)?;
+        let servers = self.planner().first_instances(instances, named, tier)?;
         self.ensure_coordinator();
         let protocol = chosen_mode(options).unwrap_or(ProtocolKind::service_mode(false));
-        let group = self.add_group(&GroupSpec { placement: GroupPlacement::Fixed(servers.clone()), protocol });
+        let group = self.add_group(&GroupSpec { placement: GroupPlacement::Fixed(servers.clone()), protocol, tier });
         let file = self.cluster.catalogue.add_service(name, group);
         let settings = ServiceSettings { name: name.to_owned(), protocol, servers: servers.clone() };
         Arc::make_mut(&mut self.cluster.settings).services.push(settings);
@@ -68,6 +69,14 @@ impl World {
         Ok(())
     }
 
+    /// The tier of a service that has the `present` one, once these options apply.
+    fn chosen_tier(&self, options: &[ServiceOption], present: Option<TierId>) -> Result<Option<TierId>, CommandError> {
+        options.iter().try_fold(present, |tier, option| match option {
+            ServiceOption::Tier(name) => name.as_ref().map(|name| self.cluster.settings.tiers.find(name)).transpose(),
+            _ => Ok(tier),
+        })
+    }
+
     /// A service needs a coordinator to watch its instances, even if the protocol of the files has none.
     fn ensure_coordinator(&mut self) {
         if self.cluster.settings.coordinators > 0 {
@@ -93,6 +102,11 @@ impl World {
     pub(super) fn set_service(&mut self, name: &str, options: &[ServiceOption]) -> Result<(), CommandError> {
         let (file, group) = self.cluster.find_service(name)?;
         self.check_service_options(options)?;
+        let tier = self.chosen_tier(options, self.cluster.tier(group))?;
+        if tier != self.cluster.tier(group) {
+            self.planner().check_tier_change(file, tier)?;
+            self.cluster.catalogue.set_tier(group, tier);
+        }
         self.apply_service_options(file, group, options);
         Ok(())
     }
@@ -107,7 +121,7 @@ impl World {
                 if let ServiceOption::Reads(Some(name)) = option { self.cluster.catalogue.find(name) } else { None };
             let state = self.service_state(file, group);
             match *option {
-                ServiceOption::Mode(_) => {}
+                ServiceOption::Mode(_) | ServiceOption::Tier(_) => {}
                 ServiceOption::Reads(_) => state.reads = named,
                 ServiceOption::ReadFrom(target) => state.read_from = target,
                 ServiceOption::Capacity(capacity) => state.capacity = capacity,
@@ -183,6 +197,7 @@ impl World {
     fn change_service_group(&mut self, file: FileId, change: impl FnOnce(&mut ServiceSettings)) {
         let group = self.cluster.catalogue.group(file).expect("a service has a group");
         let name = self.cluster.catalogue.name_shared(file);
+        let tier = self.cluster.tier(group);
         let mut services = Arc::make_mut(&mut self.cluster.settings).services.iter_mut();
         let service = services.find(|service| *service.name == *name).expect("the settings list every service");
         change(service);
@@ -190,7 +205,8 @@ impl World {
             service.servers.iter().enumerate().all(|(index, server)| !service.servers[..index].contains(server)),
             "a server has at most one instance of a service"
         );
-        let spec = GroupSpec { placement: GroupPlacement::Fixed(service.servers.clone()), protocol: service.protocol };
+        let placement = GroupPlacement::Fixed(service.servers.clone());
+        let spec = GroupSpec { placement, protocol: service.protocol, tier };
         self.cluster.catalogue.set_spec(group, spec.clone());
         self.with_coordinators(|node, now, out| node.change_group(now, group, spec.clone(), out));
     }

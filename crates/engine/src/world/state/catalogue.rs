@@ -7,7 +7,7 @@ use rpds::VectorSync;
 
 use super::ledger_model::LedgerModel;
 use crate::replication::{GroupPlacement, GroupSpec, ProtocolKind, Voter};
-use crate::sim::{FileId, GroupId, ServerId, SharedMap};
+use crate::sim::{FileId, GroupId, ServerId, SharedMap, TierId};
 use crate::world::command::Placement;
 
 /// A file or a service.
@@ -140,6 +140,12 @@ impl Catalogue {
     pub fn set_spec(&mut self, group: GroupId, spec: GroupSpec) {
         if let Some(known) = Arc::make_mut(&mut self.groups).specs.get_mut(usize::from(group.0)) {
             *known = spec;
+        }
+    }
+
+    pub fn set_tier(&mut self, group: GroupId, tier: Option<TierId>) {
+        if let Some(spec) = Arc::make_mut(&mut self.groups).specs.get_mut(usize::from(group.0)) {
+            spec.tier = tier;
         }
     }
 

@@ -3,7 +3,7 @@
 use super::Viewer;
 use crate::check::{CopyHealth, LostWrite};
 use crate::replication::{Copy, CopyCount, Description, GroupPlacement, Redundancy};
-use crate::sim::{FileId, GroupId, ServerId};
+use crate::sim::{FileId, GroupId, ServerId, TierId};
 use crate::world::assessment::evidence::Holding;
 use crate::world::requests::last_quorums::{Last, QuorumView};
 
@@ -34,6 +34,8 @@ pub struct FileDescription {
     pub wanted: Option<CopyCount>,
     /// Its group.
     pub group: GroupId,
+    /// The tier to which it is kept. "Every server" then means those of that tier.
+    pub tier: Option<TierId>,
 }
 
 /// How a file without a leader is spread over the servers: a part of its [`FileDescription`].
@@ -110,6 +112,7 @@ impl Viewer<'_> {
             lost: self.ledger.lost_write(file),
             group,
             wanted: self.membership.wanted_copies(file),
+            tier: self.cluster.tier(group),
         })
     }
 

@@ -4,7 +4,7 @@ use super::Viewer;
 use crate::client::{Outcome, ReadTarget};
 use crate::event::OperationKind;
 use crate::replication::Copy;
-use crate::sim::{FileId, OperationId, ServerId, Time};
+use crate::sim::{FileId, OperationId, ServerId, TierId, Time};
 use crate::world::requests::operations::{Operation, Source};
 use crate::world::state::services::ServiceState;
 
@@ -21,6 +21,8 @@ pub struct ServiceDescription {
     pub wanted: Option<u8>,
     /// The servers that should run it, whether they are up or not.
     pub servers: Vec<ServerId>,
+    /// The tier to which it is kept.
+    pub tier: Option<TierId>,
     /// The servers that take its calls now.
     pub active: Vec<ServerId>,
     /// The file that each call reads.
@@ -77,6 +79,7 @@ impl Viewer<'_> {
             shares_load: self.cluster.shares_load(group),
             wanted: state.wanted,
             servers,
+            tier: self.cluster.tier(group),
             active: self.cluster.active_instances(group),
             reads: state.reads,
             read_from: state.read_from,

@@ -71,6 +71,7 @@ impl Viewer<'_> {
         ServerView {
             id,
             zone: server.zone(),
+            tier: self.cluster.settings.tiers.server_tier(id),
             status: server.status(),
             role,
             station: shown.and_then(Instance::station),

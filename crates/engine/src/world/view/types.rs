@@ -8,7 +8,7 @@ use crate::event::{MessageKind, OperationKind};
 use crate::replication::{Contract, Copy, Epoch, Policy, Station, Version};
 use crate::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, FileId, GroupId, LinkQuality, MessageId, NodeId, OperationId,
-    ServerId, Time, ZoneId,
+    ServerId, TierId, Time, ZoneId,
 };
 use crate::world::ledger::rows::Ledger;
 use crate::world::status::ServerStatus;
@@ -79,6 +79,8 @@ pub struct ServerView {
     pub id: ServerId,
     /// Its failure domain.
     pub zone: ZoneId,
+    /// Its tier. The settings have the name.
+    pub tier: Option<TierId>,
     /// Its status.
     pub status: ServerStatus,
     /// The role that it believes it has. After a partition, two servers can both believe that they are the primary.

@@ -155,6 +155,18 @@ struct NewWorkloadForm {
 struct AddServerForm {
     /// Its zone.
     zone: Option<ZoneName>,
+    /// The tier that it joins. By default it joins none.
+    tier: Option<String>,
+}
+
+impl AddServerForm {
+    fn command(&self) -> Command {
+        let zone = self.zone.map(|zone| zone.0);
+        match self.tier.clone() {
+            Some(tier) => Command::AddServerToTier { tier, zone },
+            None => Command::AddServer { zone },
+        }
+    }
 }
 
 /// A clock's drift, in parts per million.
@@ -407,9 +419,7 @@ impl AtForm {
     /// The commands of all fields of the entry. A valid entry has only one such field.
     fn commands(&self, field: &str, number: u64) -> Result<Vec<Command>, Problem> {
         let mut commands = Vec::new();
-        commands.extend(
-            self.add_server.as_ref().map(|Short(form)| Command::AddServer { zone: form.zone.map(|zone| zone.0) }),
-        );
+        commands.extend(self.add_server.as_ref().map(|Short(form)| form.command()));
         for (list, command) in self.on_servers() {
             commands.extend(list.into_iter().flat_map(|list| &list.names).map(|name| command(name.0)));
         }

@@ -13,7 +13,7 @@ impl Shorthand for AddServerForm {
     const EXPECTED: &'static str = "a zone such as \"A\", or {} for the zone with the fewest servers";
 
     fn from_text<E: Error>(text: &str) -> Result<Self, E> {
-        Ok(Self { zone: Some(ZoneName::deserialize(StrDeserializer::<E>::new(text))?) })
+        Ok(Self { zone: Some(ZoneName::deserialize(StrDeserializer::<E>::new(text))?), tier: None })
     }
 }
 

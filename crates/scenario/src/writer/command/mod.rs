@@ -39,6 +39,7 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
     let text = match command {
         Command::AddServer { zone: None } => "add_server = {}".to_owned(),
         Command::AddServer { zone: Some(zone) } => format!("add_server = {{ zone = {} }}", zone_text(*zone)),
+        Command::AddServerToTier { tier, zone } => tier_server_text(tier, *zone),
         Command::RemoveServer { server } => on_server("remove_server", *server),
         Command::Write { file, content, placement } => {
             let content = content_text(content, text_limit_bytes)?;
@@ -130,6 +131,11 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
         Command::BeginChaos { .. } | Command::EndChaos | Command::EndPlan => return None,
     };
     Some(text)
+}
+
+fn tier_server_text(tier: &str, zone: Option<ZoneId>) -> String {
+    let zone = zone.map_or_default(|zone| format!(", zone = {}", zone_text(zone)));
+    format!("add_server = {{ tier = {}{zone} }}", toml_string(tier))
 }
 
 fn read_text(file: &str, from: ReadFrom) -> String {

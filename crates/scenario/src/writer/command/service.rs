@@ -59,6 +59,7 @@ fn option_field(option: &ServiceOption) -> Option<String> {
         ServiceOption::Capacity(Some(rate)) => format!("capacity = {rate}"),
         ServiceOption::Capacity(None) => format!("capacity = \"{UNLIMITED}\""),
         ServiceOption::Queue(length) => format!("queue = {length}"),
+        ServiceOption::Tier(tier) => format!("tier = {}", toml_string(tier.as_deref().unwrap_or_default())),
         _ => return None,
     })
 }

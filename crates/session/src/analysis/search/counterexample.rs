@@ -5,7 +5,7 @@ use std::sync::Arc;
 use replicarium_engine::check::Invariant;
 use replicarium_engine::replication::counted;
 use replicarium_engine::text::shortened;
-use replicarium_engine::world::{Command, EventKind};
+use replicarium_engine::world::EventKind;
 use replicarium_scenario::{Scenario, StepMoment, TEXT_LIMIT_CHARACTERS, TimedCommand, toml_string};
 
 use super::fault::is_counted;
@@ -153,7 +153,7 @@ fn fault_labels(origin: &Origin, trial: &ScheduleRun) -> Vec<String> {
     });
     let faults = trial.commands(origin).iter().filter(|timed| is_counted(&timed.command));
     let label = |timed: &TimedCommand| {
-        let server = if matches!(timed.command, Command::AddServer { .. }) { added.next() } else { None };
+        let server = if timed.command.adds_server() { added.next() } else { None };
         server.map_or_else(|| command_label(&timed.command), |server| format!("add the server {server}"))
     };
     faults.map(label).map(|label| trial.session.named(label)).collect()

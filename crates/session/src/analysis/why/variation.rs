@@ -108,7 +108,7 @@ impl OriginalFailure {
             timed.at = since_start(timed.at);
         }
         let zones = session.scenario().settings.servers.clone();
-        let added = commands.iter().filter(|timed| matches!(timed.command, Command::AddServer { .. })).count();
+        let added = commands.iter().filter(|timed| timed.command.adds_server()).count();
         let mut hits: BTreeMap<ServerId, usize> = (1..).take(zones.len() + added).map(|id| (ServerId(id), 0)).collect();
         let faults = commands.iter().filter(|timed| is_fault(&timed.command));
         for server in faults.flat_map(|timed| servers_hit(&timed.command, &zones)) {

@@ -10,6 +10,7 @@ pub fn label(command: &Command) -> String {
     match command {
         Command::AddServer { zone: None } => "add a server".to_owned(),
         Command::AddServer { zone: Some(zone) } => format!("add a server in {zone}"),
+        Command::AddServerToTier { tier, .. } => format!("add a server to the tier {tier}"),
         Command::RemoveServer { server } => format!("remove {server}"),
         Command::Write { file, .. } => format!("write {file}"),
         Command::Read { file, from } => format!("read {file}{}", source(*from)),

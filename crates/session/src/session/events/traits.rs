@@ -127,6 +127,7 @@ table! {
     Kind::CopyRotted { server, file, version } => incident(Fault, at(*server)), [file version];
     Kind::RotFound { server, file } => incident(Fault, at(*server)), [file];
     Kind::ServerAdded { server, .. }
+    | Kind::TierJoined { server, .. }
     | Kind::ServerRemoved { server }
     | Kind::ServerCrashed { server, .. }
     | Kind::ServerKilled { server }

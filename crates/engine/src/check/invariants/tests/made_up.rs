@@ -161,7 +161,7 @@ impl FakeWorld {
         Self {
             policy,
             contract: None,
-            spec: GroupSpec { placement: GroupPlacement::Everyone, protocol: ProtocolKind::default() },
+            spec: GroupSpec { placement: GroupPlacement::Everyone, protocol: ProtocolKind::default(), tier: None },
             is_one_copy: false,
             membership,
             fixed_members: Vec::new(),

@@ -86,7 +86,7 @@ mod tests {
         let places = (1..=9).map(|number| (ServerId(number), ZoneId(u8::try_from(number % 3).unwrap_or(0))));
         let ring = Ring::new(settings, places.clone());
         let protocol = ProtocolKind::default();
-        let spec = |shard| GroupSpec { placement: GroupPlacement::Ring { shard, factor: 3 }, protocol };
+        let spec = |shard| GroupSpec { placement: GroupPlacement::Ring { shard, factor: 3 }, protocol, tier: None };
         let servers = places.map(|(server, zone)| (server, ServerConfig::new(zone))).collect();
         let groups = (1..=20).map(|number| (GroupId(number), spec(number))).collect();
         let policy = Policy::default();
@@ -97,7 +97,7 @@ mod tests {
         assert!(!assignments.knows(GroupId(21)));
         configuration.groups.insert(GroupId(21), spec(21));
         assignments.add(GroupId(21), &spec(21));
-        let everyone = GroupSpec { placement: GroupPlacement::Everyone, protocol };
+        let everyone = GroupSpec { placement: GroupPlacement::Everyone, protocol, tier: None };
         assignments.add(GroupId(0), &everyone);
         assert_eq!(assignments.elsewhere().collect::<Vec<_>>(), [GroupId(0)], "the ring does not place it");
         assert!(assignments.knows(GroupId(0)));

@@ -73,12 +73,12 @@ pub fn everyone() -> GroupSpec {
 }
 
 pub fn with_data(placement: GroupPlacement) -> GroupSpec {
-    GroupSpec { placement, protocol: ProtocolKind::PrimaryReplica(()) }
+    GroupSpec { placement, protocol: ProtocolKind::PrimaryReplica(()), tier: None }
 }
 
 pub fn without_data(placement: GroupPlacement) -> GroupSpec {
     let protocol = ProtocolKind::service("active-standby").expect("the service exists");
-    GroupSpec { placement, protocol }
+    GroupSpec { placement, protocol, tier: None }
 }
 
 /// The default policy with these acks and this failover mode.

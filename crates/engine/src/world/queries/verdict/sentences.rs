@@ -120,7 +120,7 @@ fn is_one_action(one: &RecoveryStep, next: &RecoveryStep) -> bool {
 
 fn instruction(index: usize, advice: &Advice, repeats: usize) -> String {
     if advice.intervention == Intervention::AddServer && repeats > 1 {
-        return in_turn(index, &format!("Add {repeats} servers"));
+        return in_turn(index, &format!("Add {repeats} servers{}", advice.tier_phrase("to")));
     }
     // The steps that follow were tried with the first of the two.
     if let Intervention::RestartEither(server, _) = advice.intervention {

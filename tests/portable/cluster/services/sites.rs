@@ -1,0 +1,31 @@
+//! A whole system in a `Cluster`. The engine's stories test how its parts behave.
+
+use replicarium::{Cluster, Error, ErrorKind};
+
+use super::{Outcome, failure, reader, replay};
+
+/// A database on S1 and S2, and an app on S3 and S4, in two sites. S5 is in a third.
+fn two_sites(design: replicarium::cluster::Builder) -> Result<Cluster, Error> {
+    let design = design.zones(["East", "West", "East", "West", "North"]);
+    let mut cluster = design.tier("db", ["S1", "S2"]).tier("app", ["S3", "S4"]).file_tier("db").build()?;
+    cluster.write("a", "one")?;
+    cluster.add_service("web", &reader(2).tier("app"))?;
+    Ok(cluster)
+}
+
+#[test]
+fn a_cluster_keeps_its_tiers_and_a_link_replays_them() -> Outcome {
+    let mut cluster = two_sites(Cluster::builder())?;
+    cluster.promote("S2")?;
+    assert_eq!(cluster.primary("a")?.as_deref(), Some("S2"));
+    cluster.kill("S1")?;
+    cluster.settle()?;
+    assert_eq!(cluster.copies("a")?, ["S2"]);
+    assert_eq!(cluster.instances("web")?, ["S3", "S4"]);
+    let error = failure(cluster.set_copies("a", 2), ErrorKind::Invalid);
+    assert!(error.reason().contains("1 running server of the tier db"), "{error}");
+    assert_eq!(cluster.add_server_to_tier("db", Some("North"))?, "S6");
+    assert_eq!(cluster.copies("a")?, ["S2", "S6"]);
+    assert_eq!(replay(&cluster.link()?).trace_hash(), cluster.session().trace_hash());
+    Ok(())
+}
