@@ -456,6 +456,7 @@ impl ScenarioForm {
         let mut settings = WorldSettings {
             tiers: tiers::tiers(&self.cluster, &self.files, servers.len())?,
             first_servers: BTreeMap::new(),
+            coordinator_servers: self.cluster.coordinator_servers(servers.len())?,
             servers,
             coordinators: 0,
             policy,

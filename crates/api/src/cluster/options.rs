@@ -13,7 +13,7 @@ use crate::convert::{check_depth, duration, error, is_nullish, text, typed, whol
 
 /// Enough for the range of sizes in the workload of a client in a list.
 const SETTINGS_DEPTH: u32 = 6;
-const NAMES: [&str; 11] = [
+const NAMES: [&str; 12] = [
     "servers",
     "protocol",
     "zones",
@@ -25,6 +25,7 @@ const NAMES: [&str; 11] = [
     "site",
     "tiers",
     "fileTier",
+    "coordinatorServers",
 ];
 
 pub fn builder(design: &JsValue) -> Result<Builder, Error> {
@@ -59,6 +60,10 @@ fn with_option(builder: Builder, name: &str, value: &JsValue) -> Result<Builder,
             tiers.iter().fold(builder, |builder, (tier, servers)| builder.tier(tier, servers))
         }
         "fileTier" => builder.file_tier(&text(value, name)?),
+        "coordinatorServers" => {
+            let expected = "coordinatorServers must be an array such as [\"S1\", \"S2\", \"S3\"]";
+            builder.coordinator_servers(typed::<Vec<String>>(value, expected)?)
+        }
         "preset" => builder.preset(&text(value, name)?),
         "settings" => with_settings(builder, value)?,
         "seed" => builder.seed(whole(value, name)?),

@@ -10,6 +10,8 @@ export interface ClusterOptions {
     tiers?: Record<string, readonly ServerName[]>;
     /** The tier to which the files are kept. By default they may use any server. */
     fileTier?: string;
+    /** Runs a node of the coordinator on each of these servers. By default it is outside all zones. */
+    coordinatorServers?: readonly ServerName[];
     /** A real database, which decides the protocol and the client. Its settings start with `system.`. */
     preset?: DatabaseOptions["system"];
     /** Any settings of a scenario, as in `{ "protocol.acks": 1 }`. */

@@ -57,6 +57,11 @@ impl Builder {
         self.set("cluster.file_tier", toml_string(name))
     }
 
+    /// Runs a node of the coordinator on each of these servers. By default it is outside all zones.
+    pub fn coordinator_servers(self, servers: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+        self.set("cluster.coordinator_servers", toml_list(servers))
+    }
+
     /// A real database, such as `postgresql`, which decides the protocol and the client. Its own settings start
     /// with `system.`.
     pub fn preset(self, name: &str) -> Self {

@@ -96,7 +96,10 @@ impl World {
             let ring = settings.ring;
             let node = Coordinator::new(id, settings.coordinators, policy, ring, servers.iter().copied());
             self.cluster.coordinators.add(id, node.with_timing(settings.timing()));
-            self.cluster.network.add(NodeId::Coordinator(id), None);
+            match servers.iter().find(|(server, _)| settings.coordinator_host(id) == Some(*server)) {
+                Some(&(host, zone)) => self.cluster.network.add_resident(id.into(), host.into(), zone),
+                None => self.cluster.network.add(NodeId::Coordinator(id), None),
+            }
         }
         self.with_coordinators(Coordinator::on_start);
     }

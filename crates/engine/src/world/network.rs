@@ -4,6 +4,7 @@
 //! - A refused command changes nothing.
 //! - Each message that a fault loses is reported once, when the fault strikes it or when it is sent.
 //! - A cut that a new server has inherited ends with the isolation that it comes from.
+//! - A command about a server's links also applies to the node of the coordinator that runs on it.
 
 use core::ops::Deref;
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,6 +40,8 @@ pub(crate) struct FaultyNetwork {
     partitioned: BTreeSet<NodeId>,
     /// The links that lose their next message.
     pending_drops: Vec<Link>,
+    /// The node of the coordinator that runs on each server that has one.
+    residents: BTreeMap<NodeId, NodeId>,
 }
 
 /// All that a command can change in the network.
@@ -67,11 +70,33 @@ impl FaultyNetwork {
             inherited_cuts: BTreeMap::new(),
             partitioned: BTreeSet::new(),
             pending_drops: Vec::new(),
+            residents: BTreeMap::new(),
         }
     }
 
     pub fn add(&mut self, node: NodeId, zone: Option<ZoneId>) {
         self.network.add(node, zone);
+    }
+
+    /// Adds a node that runs on a server in this zone.
+    pub fn add_resident(&mut self, node: NodeId, host: NodeId, zone: ZoneId) {
+        self.network.add(node, Some(zone));
+        self.residents.insert(host, node);
+    }
+
+    fn with_resident(&self, node: NodeId) -> impl Iterator<Item = NodeId> + Clone + use<> {
+        core::iter::once(node).chain(self.residents.get(&node).copied())
+    }
+
+    /// One direction of a link, and the same for the nodes that run on its ends.
+    fn shared_links(&self, from: NodeId, to: NodeId) -> Vec<Link> {
+        let receivers = self.with_resident(to);
+        let links = self.with_resident(from).flat_map(|from| receivers.clone().map(move |to| (from, to)));
+        links.filter(|(from, to)| from != to).collect()
+    }
+
+    fn shared_links_both_ways(&self, first: NodeId, second: NodeId) -> Vec<Link> {
+        [self.shared_links(first, second), self.shared_links(second, first)].concat()
     }
 
     /// Returns an event for each message to or from the node.
@@ -156,7 +181,7 @@ impl FaultyNetwork {
         if self.is_cut_by_command(first, second) && self.is_cut_by_command(second, first) {
             return Err(CommandError::AlreadyCut { first, second });
         }
-        let losses = self.cut_all(now, &[(first, second), (second, first)]);
+        let losses = self.cut_all(now, &self.shared_links_both_ways(first, second));
         Ok(LinkChange { event: EventKind::LinkCut { first, second }, losses })
     }
 
@@ -165,7 +190,8 @@ impl FaultyNetwork {
         if self.is_cut_by_command(from, to) {
             return Err(CommandError::AlreadyCutOneWay { from, to });
         }
-        Ok(LinkChange { event: EventKind::LinkCutOneWay { from, to }, losses: self.cut_all(now, &[(from, to)]) })
+        let losses = self.cut_all(now, &self.shared_links(from, to));
+        Ok(LinkChange { event: EventKind::LinkCutOneWay { from, to }, losses })
     }
 
     pub fn partition(
@@ -177,7 +203,7 @@ impl FaultyNetwork {
         if let Some(unknown) = side.iter().find(|node| !self.has(**node)) {
             return Err(CommandError::NoSuchNode(*unknown));
         }
-        let inside: BTreeSet<NodeId> = side.iter().copied().collect();
+        let inside: BTreeSet<NodeId> = side.iter().flat_map(|node| self.with_resident(*node)).collect();
         let outside: Vec<NodeId> = self.nodes().filter(|node| !inside.contains(node)).collect();
         if inside.is_empty() || outside.is_empty() {
             return Err(CommandError::OneSided);
@@ -195,7 +221,8 @@ impl FaultyNetwork {
         }
         let losses = self.cut_all(now, &cuts);
         let is_isolated = |node: &NodeId| {
-            self.nodes().all(|other| other == *node || (self.is_cut(*node, other) && self.is_cut(other, *node)))
+            let mut others = self.nodes().filter(|other| self.with_resident(*node).all(|own| own != *other));
+            others.all(|other| self.is_cut(*node, other) && self.is_cut(other, *node))
         };
         let isolated: Vec<NodeId> = self.nodes().filter(is_isolated).collect();
         self.partitioned.extend(isolated);
@@ -207,9 +234,9 @@ impl FaultyNetwork {
         let is_isolated = |node: &NodeId| matches!(node, NodeId::Server(_)) && self.partitioned.contains(node);
         let mut losses = Vec::new();
         for server in self.nodes().filter(is_isolated).collect::<Vec<_>>() {
-            let cuts = [(server, new), (new, server)];
+            let cuts = self.shared_links_both_ways(server, new);
             losses.extend(self.cut_all(now, &cuts));
-            self.inherited_cuts.extend(cuts.map(|cut| (cut, server)));
+            self.inherited_cuts.extend(cuts.into_iter().map(|cut| (cut, server)));
         }
         losses
     }
@@ -219,7 +246,7 @@ impl FaultyNetwork {
         if self.is_healthy(first, second) && self.is_healthy(second, first) {
             return Err(CommandError::NotCut { first, second });
         }
-        for (from, to) in [(first, second), (second, first)] {
+        for (from, to) in self.shared_links_both_ways(first, second) {
             self.end_isolation(from);
             self.network.heal(from, to);
             self.network.set_quality(from, to, LinkQuality::default());
@@ -253,9 +280,9 @@ impl FaultyNetwork {
         if let Some(rate) = rates.into_iter().find(|rate| *rate > 1_000) {
             return Err(CommandError::BadRate(rate));
         }
-        self.network.set_quality(from, to, quality);
-        if both_ways {
-            self.network.set_quality(to, from, quality);
+        let links = if both_ways { self.shared_links_both_ways(from, to) } else { self.shared_links(from, to) };
+        for (from, to) in links {
+            self.network.set_quality(from, to, quality);
         }
         Ok(EventKind::LinkChanged { from, to, both_ways, quality }.into())
     }

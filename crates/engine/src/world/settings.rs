@@ -11,7 +11,7 @@ use crate::replication::{
     ControlPolicy, Detector, GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings, Timing,
     interpreter,
 };
-use crate::sim::{Latency, NetworkSettings, ServerId, Span, ZoneId};
+use crate::sim::{CoordinatorId, Latency, NetworkSettings, ServerId, Span, ZoneId};
 
 /// A disk's settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,6 +73,8 @@ pub struct WorldSettings {
     pub tiers: Tiers,
     /// The servers on which a file starts, by file name. Its protocol must be one whose copies can change.
     pub first_servers: BTreeMap<String, Vec<ServerId>>,
+    /// The server of each of the coordinator's first nodes, none twice. Any further nodes are outside all zones.
+    pub coordinator_servers: Vec<ServerId>,
 }
 
 impl WorldSettings {
@@ -150,6 +152,24 @@ impl WorldSettings {
             || !self.protocols_in_use().all(ProtocolKind::is_loaded)
     }
 
+    /// The server on which a node of the coordinator runs, unless it is outside all zones.
+    #[must_use]
+    pub fn coordinator_host(&self, node: CoordinatorId) -> Option<ServerId> {
+        self.coordinator_servers.get(usize::from(node.0).checked_sub(1)?).copied()
+    }
+
+    /// The node of the coordinator that runs on a server.
+    #[must_use]
+    pub fn hosted_coordinator(&self, server: ServerId) -> Option<CoordinatorId> {
+        (1..=self.coordinators).map(CoordinatorId).find(|node| self.coordinator_host(*node) == Some(server))
+    }
+
+    /// Whether a node of the coordinator is outside all zones, where no fault of a server or a zone reaches it.
+    #[must_use]
+    pub fn has_external_coordinator(&self) -> bool {
+        usize::from(self.coordinators) > self.coordinator_servers.len()
+    }
+
     /// Whether any protocol in use depends on the coordinator.
     #[must_use]
     pub fn needs_coordinator(&self) -> bool {
@@ -194,7 +214,8 @@ impl WorldSettings {
         let slowest = within_zone.typical().max(between_zones.typical()).max(outside_zones.typical());
         let mut timing = Timing::from_heartbeats(self.policy.control.heartbeat_every);
         timing.round_trip = slowest.times(2) + self.disk.sync_time.typical() + self.service_time;
-        timing.coordinator_round_trip = outside_zones.typical().times(2);
+        let among_nodes = if self.coordinator_servers.is_empty() { outside_zones.typical() } else { slowest };
+        timing.coordinator_round_trip = among_nodes.times(2);
         timing.client_timeout = self.clients.iter().map(|client| client.time_out).max().unwrap_or(Span::ZERO);
         timing
     }
@@ -225,6 +246,7 @@ impl Default for WorldSettings {
             services: Vec::new(),
             tiers: Tiers::default(),
             first_servers: BTreeMap::new(),
+            coordinator_servers: Vec::new(),
         }
     }
 }

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::notation::{Bytes, Duration, Named, Names, ServerName, Whole, ZoneName, server};
 use replicarium_engine::replication::{ProtocolKind, ProtocolWord, RingSettings};
-use replicarium_engine::sim::{Content, NetworkSettings, SERVERS_LIMIT, ZoneId};
+use replicarium_engine::sim::{Content, NetworkSettings, SERVERS_LIMIT, ServerId, ZoneId};
 use replicarium_engine::world::{DiskSettings, FILE_SIZE_LIMIT_BYTES, FirstCopies, Placement};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, SeqAccess, Unexpected, Visitor};
 
 use crate::error::Problem;
-use crate::limits::{OPENING_FILES_LIMIT, OPENING_SIZE_LIMIT_BYTES};
+use crate::limits::{OPENING_FILES_LIMIT, OPENING_SIZE_LIMIT_BYTES, at_most};
 use crate::sections::file_content;
 use crate::sections::latency::{DistributionForm, LatencyForm};
 use crate::syntax::times::{set, setting};
@@ -23,6 +23,7 @@ type ServerCount = Whole<u16, 1, { SERVERS_LIMIT as i64 }>;
 type RingNumber = Whole<u16, 1, 1_024>;
 /// The number of zone names, `A` to `Z`.
 const ZONES: u16 = 26;
+const COORDINATORS_LIMIT: usize = 7;
 
 /// The servers and the coordinator.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -43,6 +44,9 @@ pub(crate) struct ClusterForm {
     servers: Option<ServerCount>,
     /// How many nodes the coordinator has, at most 7. Defaults to 1, or to 0 if no protocol or command needs a coordinator.
     pub coordinators: Option<Whole<u8, 0, 7>>,
+    /// The servers on which the coordinator's nodes run, and whose fate they share. It has a node on each. Any further
+    /// nodes are outside all zones, as they all are by default.
+    coordinator_servers: Option<Vec<ServerName>>,
     /// The time a server spends on each request, update or full copy. It handles them one at a time. Defaults to zero.
     pub service_time: Option<Duration>,
     /// The placement of files that are not on every server.
@@ -183,6 +187,23 @@ pub(crate) fn placement(copies: Option<CopiesForm>, adjustable: Option<bool>) ->
     if adjustable == Some(true) { placement.adjustable() } else { placement }
 }
 
+/// A list of initial servers that names at least one, and none twice.
+pub(crate) fn server_list(field: &str, names: &[ServerName], server_count: usize) -> Result<Vec<ServerId>, Problem> {
+    let servers: Vec<ServerId> = names.iter().map(|name| name.0).collect();
+    if servers.is_empty() {
+        return Err(Problem::new(field, "expected one or more servers"));
+    }
+    for (index, server) in servers.iter().enumerate() {
+        if !(1..=server_count).contains(&usize::from(server.0)) {
+            return Err(Problem::new(field, format!("there is no server {server}; the cluster has {server_count}")));
+        }
+        if servers[..index].contains(server) {
+            return Err(Problem::new(field, format!("{server} is listed twice")));
+        }
+    }
+    Ok(servers)
+}
+
 impl ClusterForm {
     /// The zone of each server.
     pub fn zones(&self) -> Result<Vec<ZoneId>, Problem> {
@@ -211,14 +232,29 @@ impl ClusterForm {
 
     /// How many nodes the coordinator has.
     pub fn coordinators(&self, is_needed: bool, is_named: bool) -> Result<u8, Problem> {
+        let hosted = self.coordinator_servers.as_ref().map_or(0, Vec::len);
+        let hosted = u8::try_from(hosted).unwrap_or(u8::MAX);
         match self.coordinators {
-            None => Ok(u8::from(is_needed || is_named)),
+            None => Ok(u8::from(is_needed || is_named).max(hosted)),
+            Some(Whole(count)) if count < hosted => {
+                let message = format!("expected at least {hosted}, because coordinator_servers names that many");
+                Err(Problem::new("cluster.coordinators", message))
+            }
             Some(Whole(0)) if is_needed => Err(Problem::new(
                 "cluster.coordinators",
                 "expected at least 1, because this protocol needs a coordinator",
             )),
             Some(Whole(count)) => Ok(count),
         }
+    }
+
+    pub fn coordinator_servers(&self, server_count: usize) -> Result<Vec<ServerId>, Problem> {
+        const FIELD: &str = "cluster.coordinator_servers";
+        let Some(names) = self.coordinator_servers.as_ref().filter(|names| !names.is_empty()) else {
+            return Ok(Vec::new());
+        };
+        at_most(FIELD, names.len(), COORDINATORS_LIMIT)?;
+        server_list(FIELD, names, server_count)
     }
 
     /// How long a server takes for each request.
@@ -341,6 +377,29 @@ mod schema {
                     { "type": "integer", "minimum": 1, "maximum": 255 },
                 ],
             })
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::Scenario;
+
+    #[test]
+    fn the_coordinator_has_a_node_on_each_of_its_servers() {
+        let count = |fields: &str| {
+            let scenario = Scenario::parse("sites.toml", &format!("version = 2\n[cluster]\n{fields}"));
+            scenario.map(|scenario| scenario.settings.coordinators).map_err(|error| error.message)
+        };
+        assert_eq!(count("coordinator_servers = ['S3', 'S1']"), Ok(2));
+        assert_eq!(count("coordinator_servers = ['S3', 'S1']\ncoordinators = 3"), Ok(3));
+        assert_eq!(count("coordinator_servers = []"), Ok(1));
+        for (fields, expected) in [
+            ("coordinator_servers = ['S1', 'S2']\ncoordinators = 1", "expected at least 2, because"),
+            ("coordinator_servers = ['S1', 'S1']", "S1 is listed twice"),
+            ("coordinator_servers = ['S4']", "there is no server S4"),
+        ] {
+            assert!(count(fields).unwrap_err().starts_with(expected), "{fields}");
         }
     }
 }

@@ -2,34 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::notation::ServerName;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::text::counted;
 use replicarium_engine::world::{ADJUSTABLE_FILES_LIMIT, Placement, Tier, Tiers, WorldSettings};
 
-use super::cluster::{ClusterForm, FileForm};
+use super::cluster::{ClusterForm, FileForm, server_list};
 use crate::error::Problem;
 use crate::limits::at_most;
 
 const TIERS_LIMIT: usize = 100;
 const NAME_LIMIT_CHARACTERS: usize = 24;
-
-/// A list of initial servers that names at least one, and none twice.
-pub(crate) fn server_list(field: &str, names: &[ServerName], server_count: usize) -> Result<Vec<ServerId>, Problem> {
-    let servers: Vec<ServerId> = names.iter().map(|name| name.0).collect();
-    if servers.is_empty() {
-        return Err(Problem::new(field, "expected one or more servers"));
-    }
-    for (index, server) in servers.iter().enumerate() {
-        if !(1..=server_count).contains(&usize::from(server.0)) {
-            return Err(Problem::new(field, format!("there is no server {server}; the cluster has {server_count}")));
-        }
-        if servers[..index].contains(server) {
-            return Err(Problem::new(field, format!("{server} is listed twice")));
-        }
-    }
-    Ok(servers)
-}
 
 pub(crate) fn tiers(cluster: &ClusterForm, files: &[FileForm], server_count: usize) -> Result<Tiers, Problem> {
     at_most("cluster.tiers", cluster.tiers.len(), TIERS_LIMIT)?;

@@ -29,3 +29,13 @@ fn a_cluster_keeps_its_tiers_and_a_link_replays_them() -> Outcome {
     assert_eq!(replay(&cluster.link()?).trace_hash(), cluster.session().trace_hash());
     Ok(())
 }
+
+#[test]
+fn only_a_witness_lets_the_other_site_take_over() -> Outcome {
+    for (third, takes_over) in [("S3", false), ("S5", true)] {
+        let mut cluster = two_sites(Cluster::builder().coordinator_servers(["S1", "S2", third]))?;
+        cluster.zone_outage("East")?;
+        assert_eq!(cluster.write("a", "two").is_ok(), takes_over, "{third}");
+    }
+    Ok(())
+}

@@ -262,6 +262,8 @@ impl Assessor<'_> {
             say!["no candidate", has, " won the votes of a majority"]
         } else if !self.cluster.has_coordinator_majority() {
             say![self.coordinator_outage(), " and ", ("can't", "could not"), " choose a new ", role]
+        } else if self.cluster.is_coordinator_split() {
+            say!["the coordinator's nodes ", ("are", "were"), " cut off from each other, with no majority on any side"]
         } else if self.cluster.waits_for_operator(group) {
             manual(Claim::WaitsForOperator)
         } else if self.cluster.is_failover_deferred() && self.cluster.is_electing(group) {

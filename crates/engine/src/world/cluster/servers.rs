@@ -1,9 +1,9 @@
 //! Which servers run, and which nodes can talk to each other.
 
 use super::ClusterState;
-use crate::replication::Property;
 use crate::replication::mutation::{Mutation, broken};
-use crate::sim::{ClientId, FileId, NodeId, ServerId, ZoneId};
+use crate::replication::{Property, majority};
+use crate::sim::{ClientId, CoordinatorId, FileId, NodeId, ServerId, ZoneId};
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
@@ -85,6 +85,21 @@ impl ClusterState {
 
     pub fn has_coordinator_majority(&self) -> bool {
         self.coordinators.have_majority()
+    }
+
+    /// Whether a majority of the coordinator's nodes is running, but cut links keep each from reaching one.
+    pub fn is_coordinator_split(&self) -> bool {
+        let nodes = &self.coordinators;
+        let reaches_majority = |node: CoordinatorId| {
+            let reached = nodes.running().filter(|other| self.can_communicate(node.into(), (*other).into()));
+            reached.count() >= majority(nodes.ids().count())
+        };
+        nodes.have_majority() && !nodes.running().any(reaches_majority)
+    }
+
+    /// The server of a node of the coordinator, if it has one and that is not running.
+    pub fn stopped_host(&self, node: CoordinatorId) -> Option<ServerId> {
+        self.settings.coordinator_host(node).filter(|host| !self.servers.is_up(*host))
     }
 
     /// The failed servers that a client may ask again. This stands for a real client's health checks.

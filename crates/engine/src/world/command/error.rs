@@ -240,6 +240,10 @@ pub enum CommandError {
         "{instances} instances need {instances} servers, and the tier {tier} has {servers}; add a server to it, or ask for fewer"
     )]
     TierTooSmall { instances: usize, tier: String, servers: usize },
+    #[error("{node} runs on {server}, which is not running; restart or resume that server first")]
+    HostDown { node: CoordinatorId, server: ServerId },
+    #[error("{0} runs a node of the coordinator, which can't move; rerun with other coordinator_servers")]
+    HostsCoordinator(ServerId),
 }
 
 fn known_tiers(known: &[String]) -> String {

@@ -90,7 +90,7 @@ impl Planner<'_> {
             },
             fewest: self.cluster.fewest_members(group),
             leadership: self.leadership(file, group, &status, &servers),
-            missing_coordinator: self.missing_coordinator(group),
+            coordinator_repair: self.coordinator_repair(group),
             is_only_in_log: self.cluster.is_appointed(group)
                 && status.leader.is_some_and(|leader| self.assessor.has_only_in_log(leader, group, file))
                 && self.assessor.fresh_copies(file) == 0,
@@ -153,7 +153,18 @@ impl Planner<'_> {
         if !self.cluster.is_appointed(group) || self.cluster.has_coordinator_majority() {
             return None;
         }
-        self.cluster.coordinators.ids().find(|node| self.cluster.coordinators.status(*node) == Some(false))
+        let coordinators = &self.cluster.coordinators;
+        let stopped = coordinators.ids().filter(|node| coordinators.status(*node) == Some(false));
+        // A node without a disk doesn't start with its server.
+        stopped.min_by_key(|node| coordinators.host_fault(*node))
+    }
+
+    /// What the coordinator needs before it can decide anything about a group.
+    pub(super) fn coordinator_repair(&self, group: GroupId) -> Option<Intervention> {
+        if self.cluster.is_appointed(group) && self.cluster.is_coordinator_split() {
+            return Some(Intervention::RestoreLinks);
+        }
+        self.missing_coordinator(group).map(|node| self.node_repair(node))
     }
 
     fn leadership(&self, file: FileId, group: GroupId, status: &GroupStatus, servers: &[Candidate]) -> Leadership {

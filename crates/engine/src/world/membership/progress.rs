@@ -3,7 +3,7 @@
 use super::advice::{Blocker, Intervention};
 use super::choice::{Candidate, Condition, Standing};
 use crate::replication::reconfiguration::{MoveStep, Reconfiguration};
-use crate::sim::{CoordinatorId, ServerId};
+use crate::sim::ServerId;
 
 /// Whether some server takes a file's writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,16 +50,16 @@ pub(crate) struct Progress<'a> {
     /// How many servers a write needs.
     pub fewest: usize,
     pub leadership: Leadership,
-    /// A node that must restart before the coordinator can decide anything about this file.
-    pub missing_coordinator: Option<CoordinatorId>,
+    /// What the coordinator needs before it can decide anything about this file.
+    pub coordinator_repair: Option<Intervention>,
     pub is_only_in_log: bool,
 }
 
 impl Progress<'_> {
     pub fn stall(&self) -> Option<Stall> {
         let blocker = self.blocker()?;
-        let intervention = match (self.missing_coordinator, self.leadership) {
-            (Some(node), _) => Intervention::RestartCoordinator(node),
+        let intervention = match (self.coordinator_repair, self.leadership) {
+            (Some(repair), _) => repair,
             (None, Leadership::FailingOver) => return None,
             (None, Leadership::Stuck { takeover }) => self.find_leader(takeover)?,
             (None, Leadership::Awaiting(id)) => {

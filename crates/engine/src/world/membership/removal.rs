@@ -223,6 +223,9 @@ impl Planner<'_> {
         {
             return Err(CommandError::LastInTier { server, tier: tiers.name(tier).to_owned() });
         }
+        if self.cluster.settings.hosted_coordinator(server).is_some() {
+            return Err(CommandError::HostsCoordinator(server));
+        }
         Ok(())
     }
 

@@ -3,7 +3,7 @@
 use super::Planner;
 use super::advice::{Advice, Blocker, Intervention, TakeoverRisk};
 use crate::replication::{CopyCount, Failover};
-use crate::sim::{FileId, ServerId, Span};
+use crate::sim::{CoordinatorId, FileId, ServerId, Span};
 use crate::world::command::error::{CALLS_PER_SECOND_LIMIT, QUEUE_LIMIT};
 use crate::world::requests::CLIENT;
 use crate::world::status::ServerStatus;
@@ -35,9 +35,9 @@ impl Planner<'_> {
         let is_manual = cluster.policy().failover == Failover::Manual && !cluster.shares_load(group);
         let has_failed =
             cluster.membership(group).is_some_and(|named| named.primary.is_none_or(|one| !cluster.is_reachable(one)));
-        let intervention = match (self.missing_coordinator(group), standby) {
+        let intervention = match (self.coordinator_repair(group), standby) {
             _ if !is_running && self.awaited_replacement(service).is_none() => self.more_instances(service)?,
-            (Some(node), _) => Intervention::RestartCoordinator(node),
+            (Some(repair), _) => repair,
             (None, Some(standby)) if is_manual && has_failed => Intervention::Promote(standby, TakeoverRisk::InSync),
             (None, _) if is_cut_from_clients || (is_running && standby.is_none()) => Intervention::RestoreLinks,
             (None, _) => return None,
@@ -124,11 +124,17 @@ impl Planner<'_> {
     fn repairs_of_network(&self) -> Vec<Intervention> {
         let cluster = self.cluster;
         let stopped = cluster.coordinators.ids().filter(|node| cluster.coordinators.status(*node) == Some(false));
-        let mut steps: Vec<Intervention> = stopped.map(Intervention::RestartCoordinator).collect();
+        let mut steps: Vec<Intervention> = stopped.map(|node| self.node_repair(node)).collect();
         if cluster.network.cuts().next().is_some() || cluster.network.qualities().next().is_some() {
             steps.push(Intervention::RestoreLinks);
         }
         steps
+    }
+
+    /// The next step that brings back a stopped node of the coordinator.
+    pub(super) fn node_repair(&self, node: CoordinatorId) -> Intervention {
+        let host_repair = self.cluster.stopped_host(node).and_then(|host| self.start_again(host));
+        host_repair.unwrap_or(Intervention::RestartCoordinator(node))
     }
 
     fn start_again(&self, server: ServerId) -> Option<Intervention> {

@@ -65,7 +65,8 @@ impl World {
         self.planner().awaited_replacement(service)
     }
 
-    /// The running servers that have an instance of a service or a part in its file. The leaders are first.
+    /// The running servers that have an instance of a service, a part in its file, or another job that its calls may need.
+    /// The leaders are first.
     #[must_use]
     pub fn servers_of_service(&self, name: &str) -> Vec<ServerId> {
         let Some(service) = self.describe_service(name) else { return Vec::new() };
@@ -75,8 +76,9 @@ impl World {
             |server: ServerId| group.is_some_and(|group| self.cluster.servers.instance(server, group).is_some());
         let mut servers: Vec<ServerId> =
             self.cluster.servers.ids().filter(|server| self.cluster.servers.is_up(*server)).collect();
-        servers
-            .retain(|server| service.servers.contains(server) || service.active.contains(server) || has_file(*server));
+        let has_instance = |server: &ServerId| service.servers.contains(server) || service.active.contains(server);
+        let has_other_job = |server: &ServerId| self.settings().coordinator_servers.contains(server);
+        servers.retain(|server| has_instance(server) || has_file(*server) || has_other_job(server));
         servers.sort_by_key(|server| (leader != Some(*server), !service.active.contains(server)));
         servers
     }

@@ -1,10 +1,11 @@
 //! Commands that fail and restore servers, disks, clocks, zones and coordinator nodes.
 
 use crate::event::{EventKind, MAIN_GROUP};
-use crate::replication::{Coordinator, Input, UnsyncedIn};
+use crate::replication::{Input, UnsyncedIn};
 use crate::sim::{Clock, CoordinatorId, DRIFT_LIMIT_PPM, DiskCondition, NodeId, ServerId, ZoneId};
 use crate::world::command::error::{CLOCK_OFFSET_LIMIT_US, CommandError, check_slow_factor};
 use crate::world::engine::World;
+use crate::world::state::coordinators::HostFault;
 use crate::world::state::due::Due;
 use crate::world::status::ServerStatus;
 
@@ -21,6 +22,7 @@ impl World {
         if was_running {
             let unsynced = server.crash();
             self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced: unsynced || had_cache });
+            self.stop_hosted_node(id, HostFault::Stopped);
         }
         if had_cache {
             self.emit(EventKind::UnsyncedLost { server: id });
@@ -44,6 +46,7 @@ impl World {
         self.keep_written(id);
         self.server_mut(id)?.crash();
         self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced: false });
+        self.stop_hosted_node(id, HostFault::Stopped);
         Ok(())
     }
 
@@ -54,6 +57,7 @@ impl World {
         }
         self.server_mut(id)?.kill();
         self.emit_as_cause(EventKind::ServerKilled { server: id });
+        self.stop_hosted_node(id, HostFault::DiskLost);
         self.on_disk_lost(id);
         self.plan_replacement(id);
         self.plan_replacement_of_instances(id);
@@ -68,6 +72,7 @@ impl World {
         }
         self.server_mut(id)?.wipe();
         self.emit_as_cause(EventKind::DiskWiped { server: id });
+        self.stop_hosted_node(id, HostFault::DiskLost);
         self.on_disk_lost(id);
         if matches!(status, ServerStatus::Up | ServerStatus::Paused) {
             self.start_server(id);
@@ -100,6 +105,7 @@ impl World {
         }
         self.server_mut(id)?.pause();
         self.emit_as_cause(EventKind::ServerPaused { server: id });
+        self.stop_hosted_node(id, HostFault::Stopped);
         Ok(())
     }
 
@@ -109,6 +115,7 @@ impl World {
         }
         let deferred = self.server_mut(id)?.resume();
         self.emit_as_cause(EventKind::ServerResumed { server: id });
+        self.start_hosted_nodes();
         for due in deferred {
             self.queue.push(self.now, due);
         }
@@ -208,9 +215,11 @@ impl World {
         if self.cluster.coordinators.status(id).ok_or(CommandError::NoSuchNode(NodeId::Coordinator(id)))? {
             return Err(CommandError::CoordinatorUp(id));
         }
-        self.cluster.coordinators.restart(id);
-        self.emit_as_cause(EventKind::CoordinatorRestarted { node: id });
-        self.with_coordinator(id, Coordinator::on_start);
+        if let Some(server) = self.cluster.stopped_host(id) {
+            return Err(CommandError::HostDown { node: id, server });
+        }
+        self.start_coordinator_node(id);
+        self.start_hosted_nodes();
         Ok(())
     }
 

@@ -6,6 +6,7 @@ mod commands;
 mod disks;
 mod faults;
 mod files;
+mod hosted_coordinator;
 mod membership;
 mod notes;
 mod operations;

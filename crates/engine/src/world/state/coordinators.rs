@@ -6,11 +6,20 @@ use crate::replication::Coordinator;
 use crate::replication::coordinator::CoordinatorOut;
 use crate::sim::CoordinatorId;
 
+/// What a node's server has done to it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum HostFault {
+    Stopped,
+    DiskLost,
+}
+
 #[derive(Clone, Debug)]
 struct CoordinatorNode {
     state: Coordinator,
     is_up: bool,
     start: u32,
+    /// None while it runs, and after a crash of its own.
+    host_fault: Option<HostFault>,
 }
 
 /// All nodes of the coordinator. There may be none if no group is managed.
@@ -24,7 +33,7 @@ pub(crate) struct Coordinators {
 impl Coordinators {
     /// Adds a running node.
     pub fn add(&mut self, id: CoordinatorId, state: Coordinator) {
-        self.nodes.insert(id, CoordinatorNode { state, is_up: true, start: 1 });
+        self.nodes.insert(id, CoordinatorNode { state, is_up: true, start: 1, host_fault: None });
     }
 
     pub fn ids(&self) -> impl Iterator<Item = CoordinatorId> + '_ {
@@ -90,11 +99,23 @@ impl Coordinators {
         }
     }
 
+    pub fn host_fault(&self, id: CoordinatorId) -> Option<HostFault> {
+        self.nodes.get(&id)?.host_fault
+    }
+
+    /// Records why a node that has stopped is down.
+    pub fn on_host_fault(&mut self, id: CoordinatorId, fault: HostFault) {
+        if let Some(node) = self.nodes.get_mut(&id) {
+            node.host_fault = node.host_fault.max(Some(fault));
+        }
+    }
+
     /// Marks a node as running again. The caller must then call its `on_start`.
     pub fn restart(&mut self, id: CoordinatorId) {
         if let Some(node) = self.nodes.get_mut(&id) {
             node.is_up = true;
             node.start += 1;
+            node.host_fault = None;
         }
     }
 

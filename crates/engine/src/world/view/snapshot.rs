@@ -185,7 +185,12 @@ impl Viewer<'_> {
             nodes: cluster
                 .coordinators
                 .statuses()
-                .map(|(id, is_up, leads)| CoordinatorNodeView { id, is_up, leads })
+                .map(|(id, is_up, leads)| CoordinatorNodeView {
+                    id,
+                    is_up,
+                    leads,
+                    server: cluster.settings.coordinator_host(id),
+                })
                 .collect(),
             groups,
         }

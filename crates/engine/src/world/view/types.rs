@@ -201,6 +201,8 @@ pub struct CoordinatorNodeView {
     pub is_up: bool,
     /// Whether it believes that it is the leader.
     pub leads: bool,
+    /// The server on which it runs, unless it is outside all zones.
+    pub server: Option<ServerId>,
 }
 
 /// A replica group or a service.

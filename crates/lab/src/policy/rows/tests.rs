@@ -17,6 +17,7 @@ const WITHOUT: &[(&str, &str)] = &[
     ("clients[#].name", "a name changes nothing in the run"),
     ("cluster.servers", "the list of zones says it"),
     ("cluster.tiers", "it names servers, so it is edited in the scenario's text"),
+    ("cluster.coordinator_servers", "it names servers, so it is edited in the scenario's text"),
     ("cluster.file_tier", "it names one of the tiers"),
     ("cluster.ring", "two numbers of the ring that nothing on the stage shows"),
     ("protocol.chain", "the rules of single files that run another protocol than the rest"),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::Troubles;
 use super::calls::Sample;
 use crate::check::{CopyHealth, Omission, Scope};
-use crate::sim::{FileId, NodeId, ServerId};
+use crate::sim::{CoordinatorId, FileId, NodeId, ServerId};
 use crate::world::command::Command;
 use crate::world::engine::World;
 use crate::world::ledger::services::{ServiceVerdict, SinglePoint};
@@ -44,6 +44,8 @@ struct Role {
     reaches_visitors: bool,
     reaches_leader: bool,
     is_suspected: bool,
+    /// Each node of the coordinator is a role of its own.
+    coordinator: Option<CoordinatorId>,
 }
 
 /// The results of the kills for one service.
@@ -78,7 +80,7 @@ impl<'a> KillTrials<'a> {
         }
         servers.sort_unstable();
         let single_points = servers.iter().filter_map(|server| self.single_point(&service.name, *server)).collect();
-        let mut scope = Scope::server_kills();
+        let mut scope = self.world.kill_scope();
         if servers.len() < all.len() {
             scope = scope.without(Omission::Cases("servers in the same role as a tested one".to_owned()));
         }
@@ -106,6 +108,12 @@ impl World {
         KillTrial(trial)
     }
 
+    /// The parts of a service that no kill of a server reaches.
+    pub(super) fn kill_scope(&self) -> Scope {
+        let coordinator = self.settings().has_external_coordinator().then_some(Omission::Coordinator);
+        [Omission::Router].into_iter().chain(coordinator).collect()
+    }
+
     /// Groups the servers that have the same role.
     fn by_role(&self, service: &ServiceDescription, servers: &[ServerId]) -> Vec<Vec<ServerId>> {
         let cluster = &self.cluster;
@@ -127,6 +135,7 @@ impl World {
                 reaches_visitors: reaches(NodeId::Client(CLIENT)),
                 reaches_leader: leader.is_some_and(|leader| reaches(leader.into())),
                 is_suspected: cluster.is_suspected(server),
+                coordinator: cluster.settings.hosted_coordinator(server),
             };
             match roles.iter_mut().find(|(known, _)| *known == role) {
                 Some((_, alike)) => alike.push(server),

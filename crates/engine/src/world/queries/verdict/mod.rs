@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use self::calls::Sample;
 pub use self::kills::KillTrial;
 use self::kills::KillTrials;
-use crate::check::Scope;
+
 use crate::replication::Epoch;
 use crate::sim::{ClientId, ServerId, Span};
 use crate::world::engine::World;
@@ -146,7 +146,7 @@ impl World {
             reason: sentences.join(" "),
             advice,
             recovery: Some(plan),
-            scope: Scope::server_kills(),
+            scope: self.kill_scope(),
             single_points,
         }
     }
