@@ -48,13 +48,13 @@ export interface Commands {
     /** A client calls the service with this name. */
     call: string | { service: string; client?: NodeName };
     /** Adds a service. The cluster places its instances. */
-    add_service: { service: string; instances?: number; servers?: ServerName[]; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number; tier?: string };
+    add_service: { service: string; instances?: number; servers?: ServerName[]; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number; tier?: string; balancer?: ServerName[]; balancer_time_out?: string };
     /** Removes the service with this name. */
     remove_service: string;
     /** Sets how many instances a service has. `server` names the one that gains or loses an instance. */
     set_instances: { service: string; instances: number; server?: ServerName };
     /** Changes options of a service. */
-    set_service: { service: string; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number; tier?: string };
+    set_service: { service: string; mode?: ServiceMode; reads?: string; read_from?: "primary" | "nearest" | "any"; capacity?: number | "unlimited"; queue?: number; tier?: string; balancer?: ServerName[]; balancer_time_out?: string };
     /** Starts, changes or stops a steady stream of calls per second. */
     traffic: { service: string; rate: number };
     /** This server stops at once; its disk is kept. */

@@ -24,6 +24,9 @@ pub struct ServiceReport {
     /// The file that each call reads. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reads: Option<String>,
+    /// The servers of its load balancer, by priority. Omitted if it has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub balancer: Vec<String>,
     /// Its traffic.
     pub calls_per_second: u32,
     /// The servers whose kill would stop or overload it. They are tried only while it is up.
@@ -65,6 +68,7 @@ impl ServiceReport {
             servers: ids(&service.servers),
             active: ids(&service.active),
             reads: service.reads.map(|file| session.file_name(file).to_owned()),
+            balancer: service.balancers.iter().map(|balancer| balancer.server.to_string()).collect(),
             calls_per_second: service.calls_per_second,
             single_points: row.single_points.into_iter().map(point).collect(),
         })

@@ -7,10 +7,11 @@ use replicarium_engine::world::{CALLS_PER_SECOND_LIMIT, QUEUE_LIMIT};
 use serde::Serialize;
 use wasm_bindgen::{JsCast as _, JsValue};
 
-use crate::convert::{error, is_nullish, text, to_js, typed};
+use crate::convert::{duration, error, is_nullish, text, to_js, typed};
 
 pub const INSTANCES: &str = "the number of instances must be a whole number from 1 to 255";
-const NAMES: [&str; 8] = ["instances", "servers", "mode", "reads", "readFrom", "capacity", "queue", "tier"];
+const NAMES: [&str; 10] =
+    ["instances", "servers", "mode", "reads", "readFrom", "capacity", "queue", "tier", "balancer", "balancerTimeoutMs"];
 
 pub fn options(given: &JsValue) -> Result<ServiceOptions, Error> {
     let mut options = ServiceOptions::new();
@@ -37,6 +38,10 @@ fn with_option(options: ServiceOptions, name: &str, value: &JsValue) -> Result<S
         "mode" => options.mode(&text(value, name)?),
         "reads" => options.reads(&text(value, name)?),
         "tier" => options.tier(&text(value, name)?),
+        "balancer" => {
+            options.balancer(typed::<Vec<String>>(value, "balancer must be an array such as [\"S1\", \"S2\"]")?)
+        }
+        "balancerTimeoutMs" => options.balancer_timeout(duration(value, name)?),
         "readFrom" => options.read_from(&text(value, name)?),
         "capacity" if value.as_string().as_deref() == Some("unlimited") => options.unlimited_capacity(),
         "capacity" => {

@@ -40,6 +40,10 @@ export interface ServiceOptions {
     queue?: number;
     /** The tier to which its instances are kept, or "" for any server. */
     tier?: string;
+    /** The servers of its load balancer. The first holds the address, and the others stand by. By default there are none. */
+    balancer?: readonly ServerName[];
+    /** How long the load balancer waits for a silent holder of the address, or a silent instance. */
+    balancerTimeoutMs?: number;
 }
 
 /** The options of a new service. */
@@ -142,6 +146,8 @@ export class Cluster {
     serviceMetrics(service: string): ServiceMetricsReport;
     /** The running servers that have an instance of a service. */
     instances(service: string): ServerName[];
+    /** The running servers whose load balancer holds a service's address. There are two while their heartbeats are cut. */
+    activeBalancers(service: string): ServerName[];
     /** The ledger's verdict on a service now. `session().services()` has its reason. */
     serviceVerdict(service: string): ServiceVerdictLabel;
 

@@ -1,6 +1,7 @@
 //! Services, their instances and their calls.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use replicarium_engine::check::{Oracle as _, ServiceMetrics};
 use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict};
@@ -70,6 +71,18 @@ impl ServiceOptions {
     /// The tier to which its instances are kept. With an empty name they may run on any server, which is the default.
     pub fn tier(self, tier: &str) -> Self {
         self.with("tier", toml_string(tier))
+    }
+
+    /// The servers of its load balancer. The first holds the address, and the others stand by. Without any, the
+    /// visitors' router spreads the calls, which is the default.
+    pub fn balancer(self, servers: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+        self.with("balancer", toml_list(servers))
+    }
+
+    /// How long its load balancer waits for a silent holder of the address, or a silent instance.
+    pub fn balancer_timeout(self, timeout: Duration) -> Self {
+        let milliseconds = format!("{}.{:03} ms", timeout.as_millis(), timeout.as_micros() % 1_000);
+        self.with("balancer_time_out", toml_string(&milliseconds))
     }
 
     fn with(mut self, key: &'static str, value: String) -> Self {
@@ -185,6 +198,12 @@ impl Cluster {
     pub fn instances(&self, service: &str) -> Result<Vec<String>, Error> {
         let servers = self.find_service(service)?.servers.into_iter();
         Ok(self.labels(servers.filter(|server| self.session.world().is_up(*server))))
+    }
+
+    /// The running servers whose load balancer holds a service's address. There are two while their heartbeats are cut.
+    pub fn active_balancers(&self, service: &str) -> Result<Vec<String>, Error> {
+        let balancers = self.find_service(service)?.balancers.into_iter();
+        Ok(self.labels(balancers.filter(|balancer| balancer.holds_address).map(|balancer| balancer.server)))
     }
 
     /// The ledger's verdict on a service now. It comes from trial calls and kills in copies of the cluster.

@@ -21,6 +21,8 @@ struct DirectoryEntry {
     /// The lookups since the coordinator last answered in full.
     unanswered_lookups: u8,
     route: Option<Route>,
+    /// The server that was last said to have the address of the service's load balancer, if it has one.
+    balancer: Option<ServerId>,
     /// Whether the client's own server has the file, in sync or not.
     has_local_copy: bool,
 }
@@ -67,6 +69,14 @@ impl Directory {
 
     pub(super) fn route(&self, group: GroupId) -> Option<Route> {
         self.groups.get(&group)?.route
+    }
+
+    pub(super) fn set_balancer(&mut self, group: GroupId, server: Option<ServerId>) {
+        self.groups.entry(group).or_default().balancer = server;
+    }
+
+    pub(super) fn balancer(&self, group: GroupId) -> Option<ServerId> {
+        self.groups.get(&group)?.balancer
     }
 
     /// An instance that the coordinator has named has left a call unanswered.

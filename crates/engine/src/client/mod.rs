@@ -8,6 +8,7 @@ mod text;
 mod workload;
 
 pub(crate) use context::Contexts;
+pub(crate) use route::{Attempt, Route};
 pub use settings::{ClientSettings, ReadTarget};
 pub use text::{CONTENT_LIMIT_BYTES, content_bytes};
 pub use workload::{
@@ -21,7 +22,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use self::directory::Directory;
-use self::route::Attempt;
+
 use crate::notation::PERIOD_MIN;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Answer, ClientMessage, Copy, Request, Sibling, Timing, Version};
@@ -185,6 +186,16 @@ impl Client {
         self.directory.set_route(group, queue_wait);
     }
 
+    /// Sends the calls to a service to the load balancer on this server, or else through the router again.
+    pub(crate) fn set_balancer(&mut self, group: GroupId, server: Option<ServerId>) {
+        self.directory.set_balancer(group, server);
+    }
+
+    /// The server to which it sends the calls to a service that has a load balancer.
+    pub(crate) fn balancer(&self, group: GroupId) -> Option<ServerId> {
+        self.directory.balancer(group)
+    }
+
     /// Its id.
     #[must_use]
     pub fn id(&self) -> ClientId {
@@ -330,6 +341,14 @@ impl Client {
                     self.try_to_ask(now, operation, effects);
                 }
             }
+            ClientMessage::Relayed { operation, instance, answer } => {
+                self.on_message(
+                    now,
+                    instance.into(),
+                    ClientMessage::Answer { operation, sending: None, answer },
+                    effects,
+                );
+            }
             // Nobody sends these to a client.
             ClientMessage::Request { .. }
             | ClientMessage::CausalRequest { .. }
@@ -467,6 +486,9 @@ impl Client {
         let repeated = pending.attempts > 0;
         let (server, group, lookup) = match pending.target {
             Target::Server(server) => (Some(server), None, None),
+            Target::Group(group, _) if let Some(server) = self.directory.balancer(group) => {
+                (Some(server), Some(group), None)
+            }
             Target::Group(group, read_target) if self.directory.route(group).is_some() => {
                 let patience = self.directory.route(group).unwrap_or_default().queue_wait + settings.attempt_time_out;
                 let may_be_queued = repeated && now.since(pending.asked_since) < patience;

@@ -1,4 +1,5 @@
-//! How calls are spread over the instances of a service. This is the visitors' router, which never fails itself.
+//! How calls are spread over the instances of a service. A load balancer does that, or else the visitors' router,
+//! which never fails itself.
 
 use crate::sim::{OperationId, ServerId, Span, mixed};
 
@@ -6,7 +7,7 @@ use crate::sim::{OperationId, ServerId, Span, mixed};
 pub(super) const REFRESH_INTERVAL: Span = Span::from_millis(1_000);
 
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Route {
+pub(crate) struct Route {
     /// How many calls have begun.
     turn: u64,
     /// How long a call can wait in an instance's queue.
@@ -19,7 +20,7 @@ pub(super) struct Route {
 
 /// The last attempt of a call.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Attempt {
+pub(crate) struct Attempt {
     pub server: ServerId,
     /// Whether the instance may still have the call in its queue.
     pub may_be_queued: bool,

@@ -71,6 +71,8 @@ impl Event {
             | EventKind::ConfigurationForced { .. }
             | EventKind::BecameCandidate { .. }
             | EventKind::CoordinatorElected { .. }
+            | EventKind::AddressTaken { .. }
+            | EventKind::AddressYielded { .. }
             | EventKind::BecamePrimary { .. }
             | EventKind::SteppedDown { .. } => Importance::Failover,
             EventKind::ServerAdded { .. }
@@ -81,6 +83,7 @@ impl Event {
             | EventKind::CopiesPlaced { .. }
             | EventKind::InstancesPlaced { .. }
             | EventKind::ServiceChanged { .. }
+            | EventKind::TargetsChanged { .. }
             | EventKind::ServiceRemoved { .. }
             | EventKind::TrafficChanged { .. }
             | EventKind::FileRecreated { .. }

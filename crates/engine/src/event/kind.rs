@@ -542,6 +542,23 @@ pub enum EventKind {
         server: ServerId,
         tier: String,
     },
+    /// The load balancer on this server takes its service's address.
+    AddressTaken {
+        file: FileId,
+        server: ServerId,
+    },
+    /// The load balancer on this server has heard that another one holds the address too.
+    AddressYielded {
+        file: FileId,
+        server: ServerId,
+        to: ServerId,
+    },
+    /// The checks of the load balancer on this server have found other active instances.
+    TargetsChanged {
+        file: FileId,
+        server: ServerId,
+        targets: Vec<ServerId>,
+    },
 }
 
 impl EventKind {

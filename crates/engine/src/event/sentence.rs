@@ -465,6 +465,15 @@ texts! { names:
     EventKind::ServiceChanged { file, options } =>
         "service changes".to_owned(),
         format!("The service {} now {options}.", names(*file));
+    EventKind::AddressTaken { file, server } =>
+        "takes the address".to_owned(),
+        format!("The load balancer on {server} took the address of {}.", names(*file));
+    EventKind::AddressYielded { file, server, to } =>
+        "yields the address".to_owned(),
+        format!("The load balancer on {server} yielded the address of {}, because {to} holds it too.", names(*file));
+    EventKind::TargetsChanged { file, server, targets } =>
+        format!("balances over {}", list(targets)),
+        format!("The load balancer on {server} now has {} in rotation for {}.", listed(targets), names(*file));
     EventKind::ServiceRemoved { file } =>
         "service removed".to_owned(),
         format!("The service {} was removed.", names(*file));

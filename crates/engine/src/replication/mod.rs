@@ -4,6 +4,7 @@
 
 mod acks;
 mod after_sync;
+mod balancer_message;
 mod cargo;
 mod causal;
 mod change_queue;
@@ -54,6 +55,7 @@ pub(crate) mod value;
 pub use acks::{AckTerms, AckWhen, Acks};
 pub use acks::{AckWhenWord, AcksForm};
 pub use after_sync::AfterSync;
+pub use balancer_message::BalancerMessage;
 pub use cargo::{Cargo, MessageKind, Payload};
 pub use causal::{Sibling, VersionVector, WriteContext};
 pub use change_queue::{AskedChange, ChangeQueue};

@@ -1,6 +1,6 @@
 //! What travels over the network.
 
-use super::{Cargo, ClientMessage, ControlMessage, Payload, PeerMessage};
+use super::{BalancerMessage, Cargo, ClientMessage, ControlMessage, Payload, PeerMessage};
 use crate::sim::GroupId;
 
 /// The approximate size of a packet's header.
@@ -15,6 +15,8 @@ pub enum Packet {
     Control(ControlMessage),
     /// Between two members of a group.
     Peer(PeerMessage),
+    /// From or to a load balancer.
+    Balancer(BalancerMessage),
 }
 
 impl Packet {
@@ -25,6 +27,7 @@ impl Packet {
             Self::Client(message) => message.size_bytes(),
             Self::Control(message) => message.size_bytes(),
             Self::Peer(message) => message.size_bytes(),
+            Self::Balancer(message) => message.size_bytes(),
         };
         HEADER_BYTES + body
     }
@@ -36,6 +39,7 @@ impl Packet {
             Self::Client(message) => message.cargo(),
             Self::Control(message) => message.cargo(),
             Self::Peer(message) => message.cargo(),
+            Self::Balancer(message) => message.cargo(),
         };
         Cargo { group, ..cargo }
     }
@@ -47,6 +51,7 @@ impl Packet {
             Self::Client(message) => message.brings_data(),
             Self::Control(message) => message.brings_data(),
             Self::Peer(message) => message.brings_data(),
+            Self::Balancer(message) => message.brings_data(),
         }
     }
 }

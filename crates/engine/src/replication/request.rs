@@ -142,6 +142,15 @@ pub enum ClientMessage {
         /// All its instances.
         members: Vec<ServerId>,
     },
+    /// Load balancer → client: an instance's answer to a call.
+    Relayed {
+        /// The call.
+        operation: OperationId,
+        /// The server of the instance.
+        instance: ServerId,
+        /// Its answer.
+        answer: Answer,
+    },
 }
 
 impl ClientMessage {
@@ -152,9 +161,11 @@ impl ClientMessage {
             Self::Request { operation, sending, request }
             | Self::CausalRequest { operation, sending, request, .. }
             | Self::RequestWith { operation, sending, request, .. } => Some((*operation, *sending, request)),
-            Self::Answer { .. } | Self::WhoIsPrimary(_) | Self::PrimaryIs { .. } | Self::UncheckedInstances { .. } => {
-                None
-            }
+            Self::Answer { .. }
+            | Self::Relayed { .. }
+            | Self::WhoIsPrimary(_)
+            | Self::PrimaryIs { .. }
+            | Self::UncheckedInstances { .. } => None,
         }
     }
 }
@@ -163,9 +174,11 @@ impl Payload for ClientMessage {
     fn size_bytes(&self) -> u64 {
         match (self, self.request()) {
             (_, Some((.., Request::Change { change, .. }))) => change.size_bytes(),
-            (Self::Answer { answer: Answer::Found(Some(copy)) | Answer::ServedWith { copy, .. }, .. }, _) => {
-                copy.size_bytes()
-            }
+            (
+                Self::Answer { answer: Answer::Found(Some(copy)) | Answer::ServedWith { copy, .. }, .. }
+                | Self::Relayed { answer: Answer::ServedWith { copy, .. }, .. },
+                _,
+            ) => copy.size_bytes(),
             (Self::Answer { answer: Answer::Siblings(all), .. }, _) => {
                 all.iter().map(|one| one.copy.size_bytes()).sum()
             }
@@ -182,7 +195,9 @@ impl Payload for ClientMessage {
                 };
                 Cargo { file, count: u64::from(self.brings_data()), ..Cargo::plain(MessageKind::Request) }
             }
-            Self::Answer { answer, .. } => Cargo { version: answer.version(), ..Cargo::plain(MessageKind::Answer) },
+            Self::Answer { answer, .. } | Self::Relayed { answer, .. } => {
+                Cargo { version: answer.version(), ..Cargo::plain(MessageKind::Answer) }
+            }
             Self::WhoIsPrimary(_) => Cargo::plain(MessageKind::Request),
             Self::PrimaryIs { .. } | Self::UncheckedInstances { .. } => Cargo::plain(MessageKind::Answer),
         }

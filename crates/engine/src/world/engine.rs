@@ -185,6 +185,7 @@ impl World {
             Due::Loopback { server, incarnation, delivery } => self.on_loopback(server, incarnation, *delivery),
             Due::CallServed { server, incarnation, service } => self.on_call_served(server, incarnation, service),
             Due::ReaderTimer { server, incarnation } => self.on_reader_timer(server, incarnation),
+            Due::BalancerTick { server, incarnation, service } => self.on_balancer_tick(server, incarnation, service),
             Due::Traffic(service) => self.on_traffic(service),
             Due::ClientTimer(client) => self.with_client(client, Client::on_timer),
             Due::Workload(client) => self.on_workload(client),

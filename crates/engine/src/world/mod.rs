@@ -61,7 +61,7 @@ pub use view::consensus::{ConsensusServerView, ConsensusView, LogEntryView};
 pub use view::file::{FileDescription, HolderView, SpreadView};
 pub use view::ripple::{Ripple, RippleStep};
 pub use view::server_state::WindowView;
-pub use view::service::{CallView, ServiceDescription};
+pub use view::service::{BalancerView, CallView, ServiceDescription};
 pub use view::types::{
     ClientView, CoordinatorNodeView, CoordinatorView, CopyView, Duty, GroupRoleView, GroupView, InstanceView, LinkView,
     MessageView, OperationView, OutcomeView, Role, ServerView, ServiceView, Traffic, View, WaitingView,

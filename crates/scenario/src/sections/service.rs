@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use replicarium_engine::notation::{ServerName, Whole};
+use replicarium_engine::notation::{Duration, ServerName, Whole};
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{CALLS_PER_SECOND_LIMIT, Command, QUEUE_LIMIT, ServiceOption, ServiceSettings};
 use serde::Deserialize;
@@ -38,6 +38,12 @@ macro_rules! with_options {
             queue: Option<QueueLength>,
             /// The tier to which its instances are kept, or "" for any server (the default).
             tier: Option<String>,
+            /// The servers of its load balancer. The first holds the address, and the others stand by. By default there are
+            /// none, and the visitors' router, which never fails, spreads the calls.
+            balancer: Option<Vec<ServerName>>,
+            /// How long the load balancer waits for a silent holder of the address, or a silent instance. Defaults to the
+            /// time that the coordinator takes to suspect a server.
+            balancer_time_out: Option<Duration>,
         }
 
         impl $form {
@@ -49,6 +55,8 @@ macro_rules! with_options {
                     self.capacity.map(|capacity| ServiceOption::Capacity(capacity.0)),
                     self.queue.map(|length| ServiceOption::Queue(length.0)),
                     self.tier.clone().map(|tier| ServiceOption::Tier(Some(tier).filter(|tier| !tier.is_empty()))),
+                    self.balancer.as_deref().map(|servers| ServiceOption::Balancer(ids(servers))),
+                    self.balancer_time_out.map(|time| ServiceOption::BalancerTimeout(time.0)),
                 ];
                 options.into_iter().flatten().collect()
             }
@@ -243,5 +251,38 @@ impl schemars::JsonSchema for CapacityForm {
         schemars::json_schema!({
             "anyOf": [{ "type": "integer", "minimum": 1, "maximum": CALLS_PER_SECOND_LIMIT }, { "const": UNLIMITED }],
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Scenario, command_from_text, command_text};
+
+    #[test]
+    fn a_balancer_is_written_as_it_is_read() {
+        for fields in ["balancer = [\"S2\", \"S1\"], balancer_time_out = \"3 s\"", "balancer = []"] {
+            let text = format!("set_service = {{ service = \"web\", {fields} }}");
+            assert_eq!(command_text(&command_from_text(&text, 1).unwrap()), Some(text));
+        }
+    }
+
+    #[test]
+    fn a_wrong_balancer_is_reported_at_its_field() {
+        let change = |fields: &str| {
+            format!(
+                "services = [{{ name = 'web' }}]\nat = [{{ time = '1 s', set_service = {{ service = 'web', {fields} }} }}]"
+            )
+        };
+        for (text, field) in [
+            ("services = [{ name = 'web', balancer = ['S4'] }]".to_owned(), "services[1].balancer"),
+            ("services = [{ name = 'web', balancer = ['S1', 'S1'] }]".to_owned(), "services[1].balancer"),
+            ("services = [{ name = 'web', balancer_time_out = '1 ms' }]".to_owned(), "services[1].balancer_time_out"),
+            (change("balancer = ['S4']"), "at[1].set_service.balancer"),
+            (change("balancer = ['S1', 'S1']"), "at[1].set_service.balancer"),
+            (change("balancer_time_out = '0 s'"), "at[1].set_service.balancer_time_out"),
+        ] {
+            let error = Scenario::parse("balancer.toml", &format!("version = 2\n{text}")).unwrap_err();
+            assert_eq!(error.field, field, "{error}");
+        }
     }
 }

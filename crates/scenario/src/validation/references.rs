@@ -109,11 +109,33 @@ fn check_opening(scenario: &Scenario, services: &[ServiceForm]) -> Result<(), Pr
         world.apply(command).map_err(|error| Problem::new(format!("files[{number}]"), error.to_string()))?;
     }
     for (number, service) in (1..).zip(services) {
-        for command in service.declared().commands() {
+        let declared = service.declared();
+        let check = |checked: Result<(), String>, key| {
+            checked.map_err(|message| Problem::new(format!("services[{number}].{key}"), message))
+        };
+        check(check_balancer(&declared.options, servers), "balancer")?;
+        check(check_balancer_timeout(&declared.options), "balancer_time_out")?;
+        for command in declared.commands() {
             world.apply(command).map_err(|error| service_problem(number, &error))?;
         }
     }
     Ok(())
+}
+
+fn check_balancer(options: &[ServiceOption], server_count: usize) -> Result<(), String> {
+    for option in options {
+        let ServiceOption::Balancer(servers) = option else { continue };
+        option.check().map_err(|error| error.to_string())?;
+        if let Some(unknown) = servers.iter().find(|server| !(1..=server_count).contains(&usize::from(server.0))) {
+            return Err(format!("there is no server {unknown}; the cluster has {server_count} servers at that time"));
+        }
+    }
+    Ok(())
+}
+
+fn check_balancer_timeout(options: &[ServiceOption]) -> Result<(), String> {
+    let mut timeouts = options.iter().filter(|option| matches!(option, ServiceOption::BalancerTimeout(_)));
+    timeouts.try_for_each(ServiceOption::check).map_err(|error| error.to_string())
 }
 
 fn service_problem(number: usize, error: &CommandError) -> Problem {
@@ -254,6 +276,8 @@ impl<'a> Known<'a> {
                 in_field("add_service.instances", self.instances(*instances))?;
                 in_field("add_service.servers", servers.iter().try_for_each(|server| self.server(*server)))?;
                 in_field("add_service.tier", self.tiers(options))?;
+                in_field("add_service.balancer", check_balancer(options, self.servers))?;
+                in_field("add_service.balancer_time_out", check_balancer_timeout(options))?;
                 in_field("add_service.reads", self.read_files(options))
             }
             Command::SetInstances { service, instances, server } => {
@@ -264,6 +288,8 @@ impl<'a> Known<'a> {
             Command::SetService { service, options } => {
                 in_field("set_service.service", self.service(service))?;
                 in_field("set_service.tier", self.tiers(options))?;
+                in_field("set_service.balancer", check_balancer(options, self.servers))?;
+                in_field("set_service.balancer_time_out", check_balancer_timeout(options))?;
                 in_field("set_service.reads", self.read_files(options))
             }
             Command::RemoveService { service } => in_field("remove_service", self.service(service)),

@@ -1,6 +1,8 @@
 //! A whole system in a `Cluster`. The engine's stories test how its parts behave.
 
-use replicarium::{Cluster, Error, ErrorKind};
+use std::time::Duration;
+
+use replicarium::{Cluster, Error, ErrorKind, ServiceOptions};
 
 use super::{Outcome, failure, reader, replay};
 
@@ -37,5 +39,24 @@ fn only_a_witness_lets_the_other_site_take_over() -> Outcome {
         cluster.zone_outage("East")?;
         assert_eq!(cluster.write("a", "two").is_ok(), takes_over, "{third}");
     }
+    Ok(())
+}
+
+#[test]
+fn a_call_waits_for_the_standby_balancer_and_names_the_instance_that_answers() -> Outcome {
+    let mut cluster = two_sites(Cluster::builder())?;
+    cluster.change_service(
+        "web",
+        &ServiceOptions::new().balancer(["S5", "S4"]).balancer_timeout(Duration::from_secs(2)),
+    )?;
+    cluster.kill("S5")?;
+    let killed_at = cluster.elapsed();
+    assert_eq!(cluster.call("web")?.server, "S3");
+    assert!(cluster.elapsed() > killed_at + Duration::from_secs(2));
+    assert_eq!(cluster.active_balancers("web")?, ["S4"]);
+    assert_eq!(replay(&cluster.link()?).trace_hash(), cluster.session().trace_hash());
+    cluster.kill("S4")?;
+    let error = failure(cluster.call("web"), ErrorKind::Unavailable);
+    assert!(error.reason().contains("the load balancer on S4 was down"), "{error}");
     Ok(())
 }

@@ -231,12 +231,12 @@ impl Assessor<'_> {
         is_cut.then(|| say![Claim::CutFromCoordinator(sender), " to look up the ", role])
     }
 
-    fn stopped(&self, server: ServerId) -> Option<Claim> {
+    pub(super) fn stopped(&self, server: ServerId) -> Option<Claim> {
         let status = self.cluster.servers.get(server)?.status();
         (status != ServerStatus::Up).then_some(Claim::Stopped { server, is_paused: status == ServerStatus::Paused })
     }
 
-    fn cut(&self, from: NodeId, to: NodeId) -> Option<Claim> {
+    pub(super) fn cut(&self, from: NodeId, to: NodeId) -> Option<Claim> {
         self.cluster.network.is_cut(from, to).then_some(Claim::Cut(from, to))
     }
 

@@ -4,6 +4,7 @@
 //! `evidence`, from the servers' `holdings` and the clients' `reach`, and applies the rules in `verdict`. Version numbers
 //! can be right while the contents are wrong, which `values` checks.
 
+mod balancer;
 mod diagnosis;
 mod disks;
 pub(crate) mod evidence;

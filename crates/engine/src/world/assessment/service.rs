@@ -16,7 +16,14 @@ fn unreachable(servers: &[ServerId]) -> Statement {
 impl Assessor<'_> {
     /// Why no instance can take a client's call now.
     pub fn service_outage(&self, group: GroupId) -> Option<Statement> {
+        if let Some(outage) = self.balancer_outage(group) {
+            return Some(outage);
+        }
+        let has_balancer = self.cluster.has_balancer(group);
         let active = self.cluster.active_instances(group);
+        if has_balancer && !active.is_empty() {
+            return self.forwarding_outage(group, &active);
+        }
         if active.iter().any(|server| self.cluster.has_client(*server)) {
             return None;
         }
@@ -25,7 +32,7 @@ impl Assessor<'_> {
         }
         let mut running = self.cluster.instance_servers(group);
         running.retain(|server| self.cluster.servers.is_up(*server));
-        if !running.is_empty() && !running.iter().any(|server| self.cluster.has_client(*server)) {
+        if !has_balancer && !running.is_empty() && !running.iter().any(|server| self.cluster.has_client(*server)) {
             return Some(unreachable(&running));
         }
         let is_starting = || {
@@ -84,6 +91,10 @@ impl Assessor<'_> {
                 let name = Statement::quote(file.map_or("its file", |file| self.cluster.file_name(file)));
                 Some(say!["the instance on ", answered_by, (" can't read ", " could not read "), name])
             }),
+            _ if self.cluster.has_balancer(group) => {
+                let cause = self.stop_at_balancer(call).or_else(|| self.stopped_instances(group)).or_else(failed_read);
+                Some(cause.unwrap_or_else(|| self.stop_behind_balancer(call)))
+            }
             _ => self.stopped_instances(group).or_else(failed_read),
         }
     }

@@ -78,6 +78,6 @@ fn carries(packet: &Packet, file: FileId, write: OperationId) -> bool {
     match packet {
         Packet::Client(message) => message.request().is_some_and(|(operation, ..)| operation == write),
         Packet::Peer(message) => message.carried(file).iter().any(|(_, copy)| copy.write.operation == write),
-        Packet::Control(_) => false,
+        Packet::Control(_) | Packet::Balancer(_) => false,
     }
 }

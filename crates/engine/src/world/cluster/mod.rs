@@ -2,6 +2,7 @@
 //!
 //! Its methods change nothing, and only `World` has mutable access to its fields.
 
+mod balancers;
 mod checks;
 mod disks;
 mod elections;

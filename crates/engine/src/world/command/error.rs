@@ -38,6 +38,12 @@ pub const CALLS_PER_SECOND_LIMIT: u32 = 10_000;
 /// The maximum number of calls that can wait at an instance.
 pub const QUEUE_LIMIT: u16 = 1_000;
 
+/// The maximum number of instances of one load balancer.
+pub(crate) const BALANCER_SERVERS_LIMIT: usize = 8;
+
+/// A load balancer checks every instance three times within its timeout.
+pub(crate) const BALANCER_TIMEOUT_MIN: Span = Span::from_millis(10);
+
 /// The maximum total size of the contents that commands, workloads and bit rot create in a run: 256 MiB.
 pub const CONTENTS_LIMIT_BYTES: u64 = 256 * 1024 * 1024;
 
@@ -244,6 +250,12 @@ pub enum CommandError {
     HostDown { node: CoordinatorId, server: ServerId },
     #[error("{0} runs a node of the coordinator, which can't move; rerun with other coordinator_servers")]
     HostsCoordinator(ServerId),
+    #[error("a load balancer runs on at most {BALANCER_SERVERS_LIMIT} servers, and each is named once")]
+    BadBalancerServers,
+    #[error("a load balancer's timeout must be from {} to a day", crate::notation::exact(BALANCER_TIMEOUT_MIN))]
+    BadBalancerTimeout,
+    #[error("{server} runs the load balancer of {service}; give that other servers first")]
+    HostsBalancer { server: ServerId, service: String },
 }
 
 fn known_tiers(known: &[String]) -> String {

@@ -1,12 +1,16 @@
 //! The options of a service, and their limits.
 
 use core::fmt;
+use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::error::{CALLS_PER_SECOND_LIMIT, CommandError, QUEUE_LIMIT};
+use super::error::{BALANCER_SERVERS_LIMIT, BALANCER_TIMEOUT_MIN, CALLS_PER_SECOND_LIMIT, CommandError, QUEUE_LIMIT};
 use crate::client::ReadTarget;
+use crate::notation::{WAIT_LIMIT, exact};
 use crate::replication::{ProtocolKind, counted};
+use crate::sim::{ServerId, Span};
+use crate::text::listed;
 
 /// How many calls can wait at an instance by default.
 pub(crate) const DEFAULT_QUEUE: u16 = 20;
@@ -27,6 +31,12 @@ pub enum ServiceOption {
     Queue(u16),
     /// The name of the tier to which its instances are kept. By default they may run on any server.
     Tier(Option<String>),
+    /// The servers of its load balancer, by priority. One holds the address, and the others stand by. By default there
+    /// are none, and the visitors' router, which never fails, spreads the calls.
+    Balancer(Vec<ServerId>),
+    /// How long the balancer waits for a silent holder of the address, and for a silent instance of the service. By
+    /// default that is as long as the coordinator takes to suspect a server.
+    BalancerTimeout(Span),
 }
 
 impl ServiceOption {
@@ -42,11 +52,24 @@ impl ServiceOption {
         Self::Mode(ProtocolKind::service_mode(true))
     }
 
-    pub(crate) fn check(&self) -> Result<(), CommandError> {
+    /// Checks what doesn't depend on the cluster.
+    ///
+    /// # Errors
+    /// If its value is out of range.
+    pub fn check(&self) -> Result<(), CommandError> {
         match *self {
             Self::Mode(protocol) if protocol.keeps_files() => Err(CommandError::BadMode),
             Self::Capacity(Some(rate)) if !(1..=CALLS_PER_SECOND_LIMIT).contains(&rate) => {
                 Err(CommandError::BadCapacity(rate))
+            }
+            Self::Balancer(ref servers)
+                if servers.len() > BALANCER_SERVERS_LIMIT
+                    || servers.iter().collect::<BTreeSet<_>>().len() < servers.len() =>
+            {
+                Err(CommandError::BadBalancerServers)
+            }
+            Self::BalancerTimeout(timeout) if !(BALANCER_TIMEOUT_MIN..=WAIT_LIMIT).contains(&timeout) => {
+                Err(CommandError::BadBalancerTimeout)
             }
             Self::Queue(length) if length > QUEUE_LIMIT => Err(CommandError::BadQueue(length)),
             _ => Ok(()),
@@ -71,6 +94,9 @@ impl fmt::Display for ServiceOption {
             Self::Mode(protocol) => write!(formatter, "is {}", protocol.title()),
             Self::Reads(Some(file)) => write!(formatter, "reads {file}"),
             Self::Reads(None) => write!(formatter, "reads no file"),
+            Self::Balancer(servers) if servers.is_empty() => write!(formatter, "has no load balancer"),
+            Self::Balancer(servers) => write!(formatter, "has a load balancer on {}", listed(servers)),
+            Self::BalancerTimeout(timeout) => write!(formatter, "has a balancer timeout of {}", exact(*timeout)),
             Self::Tier(Some(tier)) => write!(formatter, "runs in the tier {tier}"),
             Self::Tier(None) => write!(formatter, "may run on any server"),
             Self::ReadFrom(ReadTarget::Primary) => write!(formatter, "reads from the primary"),

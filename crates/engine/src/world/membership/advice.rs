@@ -86,6 +86,8 @@ pub enum Intervention {
     RaiseCapacity(u32),
     /// A service gets so many calls per second.
     LowerTraffic(u32),
+    /// A service's load balancer gets a standby on this server.
+    AddStandbyBalancer(ServerId),
 }
 
 impl Intervention {
@@ -117,6 +119,8 @@ pub struct Advice {
     pub(crate) former_leader: Option<ServerId>,
     /// The name of the tier that a new server has to join.
     pub(crate) tier: Option<String>,
+    /// The servers that a service's load balancer has before it gets a standby.
+    pub(crate) balancer_servers: Vec<ServerId>,
 }
 
 impl Advice {
@@ -130,6 +134,7 @@ impl Advice {
             promotes_outsider: false,
             former_leader: None,
             tier: None,
+            balancer_servers: Vec::new(),
         }
     }
 
@@ -145,6 +150,9 @@ impl Advice {
             | Intervention::RestartEither(server, _) => Command::Restart { server },
             Intervention::RaiseInstances(instances) => {
                 Command::SetInstances { service: self.file.clone(), instances, server: None }
+            }
+            Intervention::AddStandbyBalancer(server) => {
+                self.set_option(ServiceOption::Balancer([&self.balancer_servers[..], &[server]].concat()))
             }
             Intervention::ShareLoad => self.set_option(ServiceOption::active_active()),
             Intervention::RaiseQueue(length) => self.set_option(ServiceOption::Queue(length)),
@@ -226,6 +234,7 @@ impl Advice {
                 format!("{server}, which was killed")
             }
             Intervention::RestartEither(one, other) => format!("{one} or {other}"),
+            Intervention::AddStandbyBalancer(_) => "another load balancer".to_owned(),
             Intervention::RaiseInstances(_) | Intervention::ShareLoad => "another instance".to_owned(),
             Intervention::RaiseQueue(_) | Intervention::RaiseCapacity(_) | Intervention::LowerTraffic(_) => {
                 "spare capacity".to_owned()
@@ -270,6 +279,7 @@ impl fmt::Display for Intervention {
             Self::RestartEither(one, other) => write!(formatter, "Restart {one} or {other}"),
             Self::RaiseInstances(count) => write!(formatter, "Raise the instances to {count}"),
             Self::ShareLoad => write!(formatter, "Share the load, with the mode active-active"),
+            Self::AddStandbyBalancer(server) => write!(formatter, "Add a standby load balancer on {server}"),
             Self::RaiseQueue(length) => write!(formatter, "Raise the queue to {length}"),
             Self::RaiseCapacity(rate) => write!(formatter, "Raise the capacity to {rate} calls per second"),
             Self::LowerTraffic(rate) => write!(formatter, "Lower the traffic to {rate} calls per second"),

@@ -9,6 +9,7 @@
 //! - A takeover that may lose writes needs an operator's command, which may be a restore.
 
 pub(crate) mod advice;
+mod balancer_advice;
 mod candidates;
 mod choice;
 pub(crate) mod copies;

@@ -226,6 +226,9 @@ impl Planner<'_> {
         if self.cluster.settings.hosted_coordinator(server).is_some() {
             return Err(CommandError::HostsCoordinator(server));
         }
+        if let Some(service) = self.cluster.services.balanced_on(server).next() {
+            return Err(CommandError::HostsBalancer { server, service: self.cluster.file_name(service).to_owned() });
+        }
         Ok(())
     }
 

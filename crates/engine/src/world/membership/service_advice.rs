@@ -21,6 +21,9 @@ impl Planner<'_> {
         let cluster = self.cluster;
         let group = self.assessor.group_of(service);
         self.assessor.service_outage(group)?;
+        if self.assessor.balancer_outage(group).is_some() {
+            return Some(self.advice_on(service, Blocker::NoInstance, self.balancer_repair(service)?));
+        }
         let servers = cluster.instance_servers(group);
         let is_heard = |server: &ServerId| {
             cluster.coordinators.running().any(|node| cluster.can_communicate((*server).into(), node.into()))
@@ -137,7 +140,7 @@ impl Planner<'_> {
         host_repair.unwrap_or(Intervention::RestartCoordinator(node))
     }
 
-    fn start_again(&self, server: ServerId) -> Option<Intervention> {
+    pub(super) fn start_again(&self, server: ServerId) -> Option<Intervention> {
         match self.cluster.servers.get(server)?.status() {
             ServerStatus::Up => None,
             ServerStatus::Paused => Some(Intervention::Resume(server)),
@@ -148,6 +151,9 @@ impl Planner<'_> {
 
     /// The next step that frees a service from depending on one server, if more instances or copies can.
     pub fn redundancy_advice(&self, service: FileId) -> Option<Advice> {
+        if let Some(advice) = self.balancer_redundancy_advice(service) {
+            return Some(advice);
+        }
         let cluster = self.cluster;
         let instances = cluster.instance_servers(self.assessor.group_of(service));
         if instances.into_iter().filter(|server| cluster.servers.is_up(*server)).count() < 2 {

@@ -1,6 +1,6 @@
 //! Plain questions about services. Those that take a trial are in `verdict`.
 
-use crate::sim::{FileId, MessageId, OperationId, ServerId};
+use crate::sim::{FileId, MessageId, OperationId, ServerId, Span};
 use crate::world::engine::World;
 use crate::world::requests::operations::Source;
 use crate::world::state::call_queue::CallQueue;
@@ -11,6 +11,12 @@ impl World {
     #[must_use]
     pub fn describe_service(&self, name: &str) -> Option<ServiceDescription> {
         self.viewer().describe_service(name)
+    }
+
+    /// The timeouts that may expire before a failed leader, instance or load balancer is replaced.
+    #[must_use]
+    pub fn failover_time(&self) -> Span {
+        self.settings().failover_time() + self.cluster.balancer_failover_time()
     }
 
     /// The names of the services, in the order in which they were added.
@@ -77,7 +83,9 @@ impl World {
         let mut servers: Vec<ServerId> =
             self.cluster.servers.ids().filter(|server| self.cluster.servers.is_up(*server)).collect();
         let has_instance = |server: &ServerId| service.servers.contains(server) || service.active.contains(server);
-        let has_other_job = |server: &ServerId| self.settings().coordinator_servers.contains(server);
+        let has_other_job = |server: &ServerId| {
+            self.settings().coordinator_servers.contains(server) || service.has_balancer_on(*server)
+        };
         servers.retain(|server| has_instance(server) || has_file(*server) || has_other_job(server));
         servers.sort_by_key(|server| (leader != Some(*server), !service.active.contains(server)));
         servers

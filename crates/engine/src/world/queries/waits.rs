@@ -71,7 +71,9 @@ impl World {
     #[must_use]
     pub fn answer_in(&self, message: MessageId) -> Option<(OperationId, &Answer)> {
         match &self.cluster.network.flights().find(|flight| flight.id == message)?.message.packet {
-            Packet::Client(ClientMessage::Answer { operation, answer, .. }) => Some((*operation, answer)),
+            Packet::Client(
+                ClientMessage::Answer { operation, answer, .. } | ClientMessage::Relayed { operation, answer, .. },
+            ) => Some((*operation, answer)),
             _ => None,
         }
     }

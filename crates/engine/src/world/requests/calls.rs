@@ -27,7 +27,8 @@ impl Requests {
         let is_stale = read.and_then(|read| self.operations.get(read)).is_some_and(is_stale);
         let answered_by = if let NodeId::Server(server) = by { Some(server) } else { None };
         if let Some(call) = self.operations.get_mut(call) {
-            call.call = Some(Box::new(CallTrail { read, answered_by, copy, is_stale }));
+            let hop = call.call.as_ref().and_then(|trail| trail.hop);
+            call.call = Some(Box::new(CallTrail { read, answered_by, copy, is_stale, hop }));
         }
     }
 }

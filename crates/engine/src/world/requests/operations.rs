@@ -8,7 +8,7 @@ use crate::client::{Outcome, Target};
 use crate::event::OperationKind;
 use crate::replication::value::CrdtUpdate;
 use crate::replication::{
-    Answer, ClientMessage, Copy, Incarnation, OperationOptions, Revision, Version, Wait, WriteContext,
+    Answer, ClientMessage, Copy, Incarnation, OperationOptions, Request, Revision, Version, Wait, WriteContext,
 };
 use crate::sim::{ClientId, Content, EventId, FileId, NodeId, OperationId, ServerId, Time};
 use crate::world::cluster::ClusterState;
@@ -46,6 +46,15 @@ pub(crate) struct CallTrail {
     pub copy: Option<Copy>,
     /// Whether that copy lacks a write that was acknowledged before the read began.
     pub is_stale: bool,
+    /// Where a load balancer has last sent it.
+    pub hop: Option<Hop>,
+}
+
+/// The way of a call from a load balancer to an instance.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Hop {
+    pub balancer: ServerId,
+    pub instance: ServerId,
 }
 
 /// The client that starts an operation, and the options that it gives that one operation.
@@ -286,6 +295,12 @@ impl OperationRecords {
             let trail = self.trail(*operation).filter(|trail| !matches!(trail.reply, Some((_, Reply::Result))));
             if let Some(trail) = trail {
                 trail.reply = Some((server, answer.into()));
+            }
+        } else if let (Some((operation, _, Request::Call)), NodeId::Server(balancer), NodeId::Server(instance)) =
+            (message.request(), from, to)
+        {
+            if let Some(call) = self.get_mut(operation) {
+                call.call.get_or_insert_default().hop = Some(Hop { balancer, instance });
             }
         } else if let (Some((operation, ..)), NodeId::Server(server)) = (message.request(), to)
             && let Some(trail) = self.trail(operation)

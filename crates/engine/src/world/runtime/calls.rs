@@ -87,7 +87,7 @@ impl World {
         }
     }
 
-    fn deadline_of(&self, call: OperationId) -> Option<Time> {
+    pub(super) fn deadline_of(&self, call: OperationId) -> Option<Time> {
         let call = self.requests.operations().get(call)?;
         Some(call.started + self.cluster.clients.get(call.client)?.settings().time_out)
     }
@@ -227,7 +227,7 @@ impl World {
         self.send(server.into(), call.client, Some(group), message.into());
     }
 
-    /// A server that has stopped or restarted has lost its queues and its reads.
+    /// A server that has stopped or restarted has lost its queues, its reads and the calls that it was forwarding.
     pub(super) fn drop_calls_of_stopped_servers(&mut self) {
         let servers = &self.cluster.servers;
         let runs = |id: ServerId, since: Incarnation| {
@@ -235,6 +235,7 @@ impl World {
         };
         for state in self.cluster.services.all.values_mut() {
             state.queues.retain(|server, queue| runs(*server, queue.incarnation));
+            state.balancers.retain(|server, balancer| runs(*server, balancer.incarnation));
         }
         self.cluster.services.given_up.retain(|server| servers.get(*server).is_some_and(|found| !found.receives()));
         let stopped: Vec<ServerId> = self

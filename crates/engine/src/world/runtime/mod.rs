@@ -1,6 +1,7 @@
 //! Runs the cluster: applies commands, delivers messages, fires timers, and carries out the effects of the parts.
 
 mod backups;
+mod balancers;
 mod calls;
 mod commands;
 mod disks;

@@ -39,6 +39,7 @@ impl World {
         self.send_heartbeat(id);
         self.set_tick(id, incarnation.start);
         self.start_hosted_nodes();
+        self.start_balancers(id);
     }
 
     /// Starts a group's protocol on a server that is up, unless it runs already.

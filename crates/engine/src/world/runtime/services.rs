@@ -61,6 +61,9 @@ impl World {
     fn check_service_options(&self, options: &[ServiceOption]) -> Result<(), CommandError> {
         for option in options {
             option.check()?;
+            if let ServiceOption::Balancer(servers) = option {
+                self.check_balancer_servers(servers)?;
+            }
             if let ServiceOption::Reads(Some(name)) = option {
                 let file = self.cluster.catalogue.find(name).ok_or_else(|| CommandError::NoFileToRead(name.clone()))?;
                 self.cluster.not_a_service(file, name)?;
@@ -126,10 +129,15 @@ impl World {
                 ServiceOption::ReadFrom(target) => state.read_from = target,
                 ServiceOption::Capacity(capacity) => state.capacity = capacity,
                 ServiceOption::Queue(length) => state.queue = length,
+                ServiceOption::Balancer(ref servers) => state.balancer_servers.clone_from(servers),
+                ServiceOption::BalancerTimeout(timeout) => state.balancer_timeout = Some(timeout),
             }
         }
         let queue_wait = self.service_state(file, group).queue_wait();
         self.cluster.clients.set_route(group, queue_wait);
+        if options.iter().any(|option| matches!(option, ServiceOption::Balancer(_))) {
+            self.rearrange_balancer(file);
+        }
         if let Some(protocol) = chosen_mode(options) {
             self.change_service_group(file, |service| service.protocol = protocol);
         }
@@ -150,6 +158,7 @@ impl World {
         let (file, group) = self.cluster.find_service(name)?;
         self.emit_as_cause(EventKind::ServiceRemoved { file });
         *self.service_state(file, group) = ServiceState::new(group);
+        self.cluster.clients.set_balancer(group, None);
         self.change_service_group(file, |service| service.servers.clear());
         Arc::make_mut(&mut self.cluster.settings).services.retain(|service| service.name != name);
         self.cluster.catalogue.remove_service(name);

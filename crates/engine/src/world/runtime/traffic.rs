@@ -43,9 +43,12 @@ impl World {
         self.queue.push(sent.arrives, Due::Arrival(message));
     }
 
-    /// An instance of a service reads from its own server without the network. Nothing else is sent that way.
+    /// An instance of a service or of its load balancer reaches its own server without the network. Nothing else is sent
+    /// that way.
     fn send_to_itself(&mut self, server: ServerId, envelope: Box<Envelope>) {
-        if let (Packet::Client(_), Some(running)) = (&envelope.packet, self.cluster.servers.get(server)) {
+        if let (Packet::Client(_) | Packet::Balancer(_), Some(running)) =
+            (&envelope.packet, self.cluster.servers.get(server))
+        {
             let delivery = Box::new(Delivery { from: server.into(), envelope, cause: self.log.cause() });
             self.queue.push(self.now, Due::Loopback { server, incarnation: running.incarnation(), delivery });
         }
@@ -124,13 +127,16 @@ impl World {
                 Packet::Control(message) => coordinator.on_message(now, from, group, message, out),
                 Packet::Client(ClientMessage::WhoIsPrimary(asked)) => coordinator.on_question(from, asked, out),
                 // Nobody sends these to a coordinator.
-                Packet::Client(_) | Packet::Peer(_) => {}
+                Packet::Client(_) | Packet::Peer(_) | Packet::Balancer(_) => {}
             }),
-            NodeId::Client(client) => {
-                if let Packet::Client(message) = envelope.packet {
+            NodeId::Client(client) => match envelope.packet {
+                Packet::Client(message) => {
                     self.with_client(client, |client, now, effects| client.on_message(now, from, message, effects));
                 }
-            }
+                Packet::Balancer(_) => self.on_announcement(to, from, group),
+                // Nobody sends these to a client.
+                Packet::Control(_) | Packet::Peer(_) => {}
+            },
         }
     }
 
@@ -188,6 +194,15 @@ impl World {
             }
             (None, Packet::Control(ControlMessage::PartIn { groups, membership, incarnation })) => {
                 self.drop_other_groups(id, groups, *membership, *incarnation);
+            }
+            (Some(group), Packet::Balancer(message)) => self.on_balancer_message(id, from, group, *message),
+            (Some(group), Packet::Client(message @ ClientMessage::Answer { .. })) if self.queues_calls(group) => {
+                self.relay_answer(id, from, group, message);
+            }
+            (Some(group), Packet::Client(message))
+                if matches!(from, NodeId::Client(_)) && self.cluster.has_balancer(group) =>
+            {
+                self.forward_call(id, from, group, message);
             }
             (
                 _,
@@ -263,7 +278,7 @@ impl World {
                 self.with_instance(id, group, Input::Directive { from, directive });
             }
             // Nobody sends these to a member of a group.
-            (Packet::Client(_) | Packet::Peer(_) | Packet::Control(_), _) => {}
+            (Packet::Client(_) | Packet::Peer(_) | Packet::Control(_) | Packet::Balancer(_), _) => {}
         }
     }
 

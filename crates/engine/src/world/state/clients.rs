@@ -100,6 +100,10 @@ impl Clients {
         self.all.values_mut().for_each(|entry| entry.client.set_route(group, queue_wait));
     }
 
+    pub fn set_balancer(&mut self, group: GroupId, server: Option<ServerId>) {
+        self.all.values_mut().for_each(|entry| entry.client.set_balancer(group, server));
+    }
+
     /// Takes back the emptied buffer.
     pub fn recycle(&mut self, effects: Vec<ClientEffect>) {
         self.effects = effects;

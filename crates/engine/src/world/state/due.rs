@@ -89,6 +89,12 @@ pub(crate) enum Due {
         server: ServerId,
         incarnation: Incarnation,
     },
+    /// An instance of a load balancer sends its heartbeats and checks.
+    BalancerTick {
+        server: ServerId,
+        incarnation: Incarnation,
+        service: FileId,
+    },
     /// The next call of a service's traffic.
     Traffic(FileId),
     ClientTimer(ClientId),

@@ -1,6 +1,7 @@
 //! The simulated machines, and the runtime's records. None of these knows the world.
 
 pub(crate) mod activity;
+pub(crate) mod balancer;
 pub(crate) mod budget;
 pub(crate) mod call_queue;
 pub(crate) mod catalogue;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::balancer::Balancer;
 use super::call_queue::CallQueue;
 use crate::client::{Arrivals, Generator, ReadTarget, Workload};
 use crate::sim::{ClientId, FileId, GroupId, ServerId, Span, Streams, Time};
@@ -22,6 +23,11 @@ pub(crate) struct ServiceState {
     /// Whether a trial has lowered its traffic, which would otherwise leave no instance idle.
     pub is_throttled: bool,
     pub queues: BTreeMap<ServerId, CallQueue>,
+    /// The servers of its load balancer, by priority. There are none if the visitors' router does that job.
+    pub balancer_servers: Vec<ServerId>,
+    pub balancer_timeout: Option<Span>,
+    /// The balancer's instances on those of its servers that are running or paused.
+    pub balancers: BTreeMap<ServerId, Balancer>,
 }
 
 fn steady(calls_per_second: u32) -> Workload {
@@ -46,6 +52,9 @@ impl ServiceState {
             traffic: None,
             is_throttled: false,
             queues: BTreeMap::new(),
+            balancer_servers: Vec::new(),
+            balancer_timeout: None,
+            balancers: BTreeMap::new(),
         }
     }
 
@@ -106,6 +115,15 @@ impl Services {
     /// Those whose instances the cluster places.
     pub fn placed(&self) -> impl Iterator<Item = FileId> + '_ {
         self.all.iter().filter(|(_, service)| service.wanted.is_some()).map(|(file, _)| *file)
+    }
+
+    pub fn balancer_mut(&mut self, service: FileId, server: ServerId) -> Option<&mut Balancer> {
+        self.all.get_mut(&service)?.balancers.get_mut(&server)
+    }
+
+    /// The services whose load balancer has a place on a server.
+    pub fn balanced_on(&self, server: ServerId) -> impl Iterator<Item = FileId> + '_ {
+        self.all.iter().filter(move |(_, service)| service.balancer_servers.contains(&server)).map(|(file, _)| *file)
     }
 
     pub fn queue_mut(&mut self, service: FileId, server: ServerId) -> Option<&mut CallQueue> {

@@ -4,7 +4,8 @@ use super::Viewer;
 use crate::client::{Outcome, ReadTarget};
 use crate::event::OperationKind;
 use crate::replication::Copy;
-use crate::sim::{FileId, OperationId, ServerId, TierId, Time};
+use crate::sim::{FileId, GroupId, OperationId, ServerId, Span, TierId, Time};
+use crate::world::requests::CLIENT;
 use crate::world::requests::operations::{Operation, Source};
 use crate::world::state::services::ServiceState;
 
@@ -35,9 +36,32 @@ pub struct ServiceDescription {
     pub queue: u16,
     /// Its traffic.
     pub calls_per_second: u32,
+    /// The instances of its load balancer, by priority. There are none if the visitors' router spreads its calls.
+    pub balancers: Vec<BalancerView>,
+    /// How long its load balancer waits for a silent holder or instance, if it has one.
+    pub balancer_timeout: Option<Span>,
+}
+
+/// One instance of a service's load balancer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BalancerView {
+    /// Its server, which may be down.
+    pub server: ServerId,
+    /// Whether it is running, and believes that it holds the address. After a cut, two can.
+    pub holds_address: bool,
+    /// Whether the first client sends its calls here.
+    pub has_visitors: bool,
+    /// The instances of the service that it has in rotation.
+    pub targets: Vec<ServerId>,
 }
 
 impl ServiceDescription {
+    /// Whether its load balancer has a place on a server.
+    #[must_use]
+    pub fn has_balancer_on(&self, server: ServerId) -> bool {
+        self.balancers.iter().any(|balancer| balancer.server == server)
+    }
+
     /// Whether it has traffic, and a limit on the calls that it can serve.
     #[must_use]
     pub fn can_be_overloaded(&self) -> bool {
@@ -56,6 +80,8 @@ pub struct CallView {
     pub ended: Option<(Time, Outcome)>,
     /// The server whose answer ended it.
     pub server: Option<ServerId>,
+    /// The load balancer that has last forwarded it.
+    pub balancer: Option<ServerId>,
     /// The read that the instance made for it.
     pub read: Option<OperationId>,
     /// When that read began.
@@ -86,7 +112,21 @@ impl Viewer<'_> {
             capacity: state.capacity,
             queue: state.queue,
             calls_per_second: state.calls_per_second,
+            balancers: self.balancer_views(group),
+            balancer_timeout: self.cluster.balancer_config(id).map(|config| config.timeout),
         })
+    }
+
+    fn balancer_views(&self, group: GroupId) -> Vec<BalancerView> {
+        let holders = self.cluster.address_holders(group);
+        let visited = self.cluster.clients.get(CLIENT).and_then(|client| client.balancer(group));
+        let view = |&server: &ServerId| BalancerView {
+            server,
+            holds_address: holders.contains(&server),
+            has_visitors: visited == Some(server),
+            targets: self.cluster.balancer(group, server).map_or_default(|balancer| balancer.targets().to_vec()),
+        };
+        self.cluster.balancer_servers(group).iter().map(view).collect()
     }
 
     pub fn call(&self, id: OperationId) -> Option<CallView> {
@@ -113,6 +153,7 @@ impl Viewer<'_> {
             started: call.started,
             ended: call.ended.clone(),
             server: trail.answered_by,
+            balancer: trail.hop.map(|hop| hop.balancer),
             read: trail.read,
             read_started: trail.read.and_then(|read| Some(self.requests.operations().get(read)?.started)),
             copy: trail.copy,

@@ -1,5 +1,6 @@
 //! Whole systems, with tiers and several zones. Every claim is judged by counting the answers that the visitors get.
 
+mod balancer;
 mod coordinator;
 mod random;
 mod tiers;

@@ -1,5 +1,7 @@
 //! Formats the commands about services.
 
+use replicarium_engine::notation::exact;
+use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{Command, ServiceOption};
 
 use super::toml_string;
@@ -18,9 +20,8 @@ pub(super) fn text(command: &Command) -> Option<String> {
             "call"
         }
         Command::AddService { instances, servers, options, .. } => {
-            let servers: Vec<String> = servers.iter().map(|server| format!("\"{server}\"")).collect();
             fields.push(format!("instances = {instances}"));
-            fields.extend((!servers.is_empty()).then(|| format!("servers = [{}]", servers.join(", "))));
+            fields.extend((!servers.is_empty()).then(|| format!("servers = {}", server_list(servers))));
             fields.extend(option_fields(options)?);
             "add_service"
         }
@@ -42,6 +43,11 @@ pub(super) fn text(command: &Command) -> Option<String> {
     Some(format!("{keyword} = {{ {} }}", fields.join(", ")))
 }
 
+fn server_list(servers: &[ServerId]) -> String {
+    let servers: Vec<String> = servers.iter().map(|server| format!("\"{server}\"")).collect();
+    format!("[{}]", servers.join(", "))
+}
+
 /// A table has each key once, so an option that is repeated keeps only its last value.
 fn option_fields(options: &[ServiceOption]) -> Option<Vec<String>> {
     let is_repeated = |index: usize| {
@@ -59,6 +65,8 @@ fn option_field(option: &ServiceOption) -> Option<String> {
         ServiceOption::Capacity(Some(rate)) => format!("capacity = {rate}"),
         ServiceOption::Capacity(None) => format!("capacity = \"{UNLIMITED}\""),
         ServiceOption::Queue(length) => format!("queue = {length}"),
+        ServiceOption::Balancer(servers) => format!("balancer = {}", server_list(servers)),
+        ServiceOption::BalancerTimeout(timeout) => format!("balancer_time_out = \"{}\"", exact(*timeout)),
         ServiceOption::Tier(tier) => format!("tier = {}", toml_string(tier.as_deref().unwrap_or_default())),
         _ => return None,
     })

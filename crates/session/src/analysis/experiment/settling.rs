@@ -29,7 +29,7 @@ pub(crate) fn settling_time(world: &World) -> Span {
     let repair_after = world.settings().policy.control.repair_after;
     let replaces_copies = world.has_ring_files() || adjustable_groups(world).next().is_some();
     let repair = if replaces_copies { repair_after + elections } else { Span::ZERO };
-    world.settings().failover_time() + elections + repair
+    world.failover_time() + elections + repair
 }
 
 /// The maximum settling time for this world.

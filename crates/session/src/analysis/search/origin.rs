@@ -135,7 +135,7 @@ impl Origin {
             coordinators: if session.names().stand_in().is_some() { 0 } else { world.settings().coordinators },
             zones: world.view().servers.iter().map(|server| (server.id, server.zone)).collect(),
             unit: world.settings().timing().units(1),
-            failover: world.settings().failover_time().min(settling_limit(world)),
+            failover: world.failover_time().min(settling_limit(world)),
             settling: settling_time(world).min(settling_limit(world)),
             first_event,
             repairs: repairs_of(&session),

@@ -146,6 +146,8 @@ table! {
     Kind::CopiesPlaced { file, .. } => incident(Data, Coordinator), [file];
     Kind::InstancesPlaced { file, .. } | Kind::ServiceChanged { file, .. } | Kind::ServiceRemoved { file } =>
         incident(Decision, Coordinator), [file];
+    Kind::AddressTaken { server, file } | Kind::AddressYielded { server, file, .. } | Kind::TargetsChanged { server, file, .. } =>
+        incident(Decision, at(*server)), [file];
     Kind::TrafficChanged { file, .. } => incident(Client, Nowhere), [file];
     Kind::RemovalWaits { .. } | Kind::RemovalWaitsForService { .. } => incident(Data, Coordinator), [];
     Kind::ServerLeaves { .. } => incident(Fault, Coordinator), [];

@@ -129,6 +129,9 @@ impl World {
     /// Why no instance would take a call. An instance that has not heard of its successor still does.
     fn outage_for(&self, visitors: ClientId, group: GroupId) -> Option<ServiceTrouble> {
         let cluster = &self.cluster;
+        if let Some(outage) = self.assessor().balancer_outage(group) {
+            return Some(ServiceTrouble::down(outage.to_string()));
+        }
         let takes_calls = |server| {
             cluster.takes_calls(server, group) && cluster.can_communicate(NodeId::Client(visitors), server.into())
         };
@@ -179,6 +182,10 @@ impl CallTrial {
         // The same delays in every trial, so that the verdict doesn't depend on when it is asked for.
         for server in &service.servers {
             world.cluster.network.restart_streams(NodeId::Client(visitors), (*server).into());
+        }
+        for balancer in &service.balancers {
+            let ends = service.servers.iter().map(|server| NodeId::Server(*server)).chain([NodeId::Client(visitors)]);
+            ends.for_each(|end| world.cluster.network.restart_streams(balancer.server.into(), end));
         }
         let instances = if service.shares_load { service.servers.len().max(service.active.len()) } else { 1 };
         let copies = match service.reads {

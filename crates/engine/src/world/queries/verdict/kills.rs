@@ -46,6 +46,8 @@ struct Role {
     is_suspected: bool,
     /// Each node of the coordinator is a role of its own.
     coordinator: Option<CoordinatorId>,
+    /// So is each place in the list of the load balancer.
+    balancer_rank: Option<usize>,
 }
 
 /// The results of the kills for one service.
@@ -80,7 +82,7 @@ impl<'a> KillTrials<'a> {
         }
         servers.sort_unstable();
         let single_points = servers.iter().filter_map(|server| self.single_point(&service.name, *server)).collect();
-        let mut scope = self.world.kill_scope();
+        let mut scope = self.world.kill_scope(service);
         if servers.len() < all.len() {
             scope = scope.without(Omission::Cases("servers in the same role as a tested one".to_owned()));
         }
@@ -109,9 +111,10 @@ impl World {
     }
 
     /// The parts of a service that no kill of a server reaches.
-    pub(super) fn kill_scope(&self) -> Scope {
+    pub(super) fn kill_scope(&self, service: &ServiceDescription) -> Scope {
+        let router = service.balancers.is_empty().then_some(Omission::Router);
         let coordinator = self.settings().has_external_coordinator().then_some(Omission::Coordinator);
-        [Omission::Router].into_iter().chain(coordinator).collect()
+        router.into_iter().chain(coordinator).collect()
     }
 
     /// Groups the servers that have the same role.
@@ -136,6 +139,7 @@ impl World {
                 reaches_leader: leader.is_some_and(|leader| reaches(leader.into())),
                 is_suspected: cluster.is_suspected(server),
                 coordinator: cluster.settings.hosted_coordinator(server),
+                balancer_rank: service.balancers.iter().position(|balancer| balancer.server == server),
             };
             match roles.iter_mut().find(|(known, _)| *known == role) {
                 Some((_, alike)) => alike.push(server),

@@ -146,7 +146,7 @@ impl World {
             reason: sentences.join(" "),
             advice,
             recovery: Some(plan),
-            scope: self.kill_scope(),
+            scope: self.kill_scope(service),
             single_points,
         }
     }
@@ -221,8 +221,7 @@ impl World {
     }
 
     fn wait_for_failover(&mut self) {
-        let settings = self.settings();
-        let wait = settings.failover_time() + settings.timing().stretch(ELECTIONS);
+        let wait = self.failover_time() + self.settings().timing().stretch(ELECTIONS);
         self.run_for(wait.min(WAIT_LIMIT));
     }
 

@@ -42,6 +42,9 @@ impl World {
 
     /// What the cluster is about to do for a service.
     fn awaited(&self, service: &ServiceDescription) -> Option<String> {
+        if !service.balancers.is_empty() && service.balancers.iter().all(|balancer| !balancer.holds_address) {
+            return Some("the load balancer's standby".to_owned());
+        }
         let is_reachable = |server: &ServerId| self.cluster.is_reachable(*server);
         if !service.active.iter().any(is_reachable) && service.servers.iter().any(is_reachable) {
             return Some("the failover".to_owned());

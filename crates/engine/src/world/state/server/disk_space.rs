@@ -47,6 +47,6 @@ fn bytes_after(instance: Option<&Instance>, packet: &Packet) -> Option<u64> {
             Some((held + content.size_bytes()).saturating_sub(replaced.map_or(0, Content::size_bytes)))
         }
         Packet::Peer(message) => Instance::held_bytes_after(instance, message),
-        Packet::Control(_) => None,
+        Packet::Control(_) | Packet::Balancer(_) => None,
     }
 }
