@@ -54,7 +54,7 @@ use replicarium_engine::sim::{NodeId, Span, Time};
 pub use replicarium_scenario::{Health, ServiceVerdictLabel, StatusLabel, VerdictLabel};
 pub use scenario::{ScenarioReport, TryReport};
 pub use search::{CounterexampleReport, CoverageReport, SearchRemedyReport, SearchReport, SearchStepReport};
-pub use service::{ServiceReport, SinglePointReport};
+pub use service::{CriticalZoneReport, ServiceReport, SinglePointReport};
 pub use step::StoryStepReport;
 pub use view::{
     CoordinatorReport, FileCopyReport, GroupReport, LinkReport, MessageReport, OperationReport, PolicyRow,

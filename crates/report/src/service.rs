@@ -1,7 +1,7 @@
 //! The ledger's lines about services.
 
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::ledger::{ServiceRow, SinglePoint};
+use replicarium_engine::world::ledger::{CriticalZone, ServiceRow, SinglePoint};
 use replicarium_scenario::ServiceVerdictLabel;
 use replicarium_session::Session;
 use serde::Serialize;
@@ -31,6 +31,22 @@ pub struct ServiceReport {
     pub calls_per_second: u32,
     /// The servers whose kill would stop or overload it. They are tried only while it is up.
     pub single_points: Vec<SinglePointReport>,
+    /// The zones whose loss would stop or overload it. Omitted while it is down or overloaded, since none is tried then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub critical_zones: Option<Vec<CriticalZoneReport>>,
+}
+
+/// A zone whose loss stops or overloads a service, as a trial has shown.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "api", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct CriticalZoneReport {
+    /// The zone's letter.
+    pub zone: String,
+    /// The service's state after the failover, before any instance is replaced.
+    pub verdict: ServiceVerdictLabel,
+    /// The cause, as a clause.
+    pub cause: String,
 }
 
 /// A server whose kill stops or overloads a service, as a trial has shown.
@@ -61,6 +77,11 @@ impl ServiceReport {
             verdict: ServiceVerdictLabel::from(&point.trouble.verdict),
             cause: point.trouble.cause,
         };
+        let zone = |critical: CriticalZone| CriticalZoneReport {
+            zone: char::from(b'A' + critical.zone.0).to_string(),
+            verdict: ServiceVerdictLabel::from(&critical.trouble.verdict),
+            cause: critical.trouble.cause,
+        };
         Some(Self {
             name: row.name,
             verdict: ServiceVerdictLabel::from(&row.verdict),
@@ -71,6 +92,7 @@ impl ServiceReport {
             balancer: service.balancers.iter().map(|balancer| balancer.server.to_string()).collect(),
             calls_per_second: service.calls_per_second,
             single_points: row.single_points.into_iter().map(point).collect(),
+            critical_zones: row.critical_zones.map(|zones| zones.into_iter().map(zone).collect()),
         })
     }
 }

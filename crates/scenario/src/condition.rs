@@ -2,7 +2,7 @@
 
 use replicarium_consistency::Level;
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::sim::{ServerId, Span, ZoneId};
 use replicarium_engine::world::ledger::{ServiceVerdict, Verdict};
 use replicarium_engine::world::{OperationKind, ServerStatus};
 
@@ -255,5 +255,12 @@ pub enum Condition {
         service: String,
         /// The verdict.
         verdict: ServiceVerdict,
+    },
+    /// A service works, and exactly these zones are ones whose loss would stop or overload it.
+    CriticalZones {
+        /// The name of the service.
+        service: String,
+        /// The zones, in the order of their ids.
+        zones: Vec<ZoneId>,
     },
 }

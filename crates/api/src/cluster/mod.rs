@@ -91,6 +91,7 @@ forward! {
     primary = primary(file) -> Option<String>;
     removeService = remove_service(service) -> ();
     instances = instances(service) -> Vec<String>;
+    criticalZones = critical_zones(service) -> Vec<String>;
     activeBalancers = active_balancers(service) -> Vec<String>;
     link = link() -> String;
     kill = kill(server) -> ();

@@ -150,6 +150,8 @@ export class Cluster {
     activeBalancers(service: string): ServerName[];
     /** The ledger's verdict on a service now. `session().services()` has its reason. */
     serviceVerdict(service: string): ServiceVerdictLabel;
+    /** The zones whose loss would stop or overload a service, by name or letter. It throws if the service is down or overloaded already. */
+    criticalZones(service: string): string[];
 
     /** Adds a server, and returns its name once it has every copy that belongs on it. */
     addServer(zone?: string): ServerName;

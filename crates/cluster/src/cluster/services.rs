@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use replicarium_engine::check::{Oracle as _, ServiceMetrics};
+use replicarium_engine::sim::ZoneId;
 use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict};
 use replicarium_engine::world::{Command, CommandError, ServiceDescription};
 use replicarium_scenario::toml_string;
@@ -215,6 +216,21 @@ impl Cluster {
     pub fn expect_service_verdict(&self, service: &str, expected: ServiceVerdict) -> Result<(), Error> {
         let row = self.service_row(service)?;
         self.ensure(row.verdict == expected, &format!("{service} should be {expected}, but {}", row.reason))
+    }
+
+    /// The zones whose loss would stop or overload a service. It tries each in a copy of the cluster.
+    ///
+    /// # Errors
+    /// [`ErrorKind::Unavailable`] if the service is down or overloaded already.
+    pub fn critical_zones(&self, service: &str) -> Result<Vec<String>, Error> {
+        let row = self.service_row(service)?;
+        let Some(zones) = row.critical_zones else { return Err(self.error(ErrorKind::Unavailable, row.reason)) };
+        Ok(zones.iter().map(|critical| self.zone_label(critical.zone)).collect())
+    }
+
+    /// A zone's name, or else its letter.
+    fn zone_label(&self, zone: ZoneId) -> String {
+        self.session.names().get(zone).map_or_else(|| char::from(b'A' + zone.0).to_string(), str::to_owned)
     }
 
     fn service_row(&self, service: &str) -> Result<ServiceRow, Error> {

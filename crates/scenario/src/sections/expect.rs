@@ -1,10 +1,12 @@
 //! The entries of `[[expect]]`: what should hold at a time or at the end.
 
+use std::collections::BTreeSet;
+
 use replicarium_consistency::Level;
 use replicarium_engine::notation::{
-    Count, Duration, Hundredths, Names, Percent, ServerName, Whole, server, word, words,
+    Count, Duration, Hundredths, Names, Percent, ServerName, Whole, ZoneName, server, word, words,
 };
-use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::sim::{ServerId, Span, ZoneId};
 use replicarium_engine::world::OperationKind;
 use serde::Deserialize;
 
@@ -14,8 +16,8 @@ use crate::syntax::keywords::{Health, ServiceVerdictLabel, StatusLabel, VerdictL
 
 /// An expectation, checked at a given time or at the end. Each entry has one of the conditions `verdict`,
 /// `acknowledged`, `read`, `copies`, `health`, `text`, `version`, `primary`, `primaries`, `epoch`, `in_sync`, `status`,
-/// `log`, `committed`, `availability_percent`, `latency`, `count`, `consistency`, `recovery` and `restorable`, plus the
-/// fields that the condition needs.
+/// `log`, `committed`, `availability_percent`, `latency`, `count`, `consistency`, `recovery`, `restorable` and
+/// `critical_zones`, plus the fields that the condition needs.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Expect"))]
@@ -27,7 +29,7 @@ pub struct ExpectForm {
     /// The file that `verdict`, `acknowledged`, `read`, `copies`, `health`, `text` and `version` apply to. A verdict
     /// without a file or a service applies to every file.
     file: Option<String>,
-    /// The service that `verdict` applies to.
+    /// The service that `verdict` and `critical_zones` apply to.
     service: Option<String>,
     /// The server that `health`, `text`, `version`, `epoch`, `status`, `log` and `committed` apply to.
     server: Option<ServerName>,
@@ -85,6 +87,8 @@ pub struct ExpectForm {
     recovery: Option<RecoveryWord>,
     /// The newest version of the `file` that a restore could bring back, or 0 if there is none.
     restorable: Option<Count>,
+    /// The zones whose loss would stop or overload the `service`, which must be working. With `[]` it survives any one.
+    critical_zones: Option<Vec<ZoneName>>,
 }
 
 words!(
@@ -329,7 +333,18 @@ impl ExpectForm {
         if let Some(Whole(version)) = self.restorable {
             conditions.push(Condition::Restorable { file: file("restorable")?, version });
         }
+        conditions.extend(self.zone_condition(field)?);
         Ok(conditions)
+    }
+
+    fn zone_condition(&self, field: &str) -> Result<Option<Condition>, Problem> {
+        let Some(names) = &self.critical_zones else { return Ok(None) };
+        let Some(service) = self.service.clone() else {
+            let message = "expected a service, because critical_zones applies to a service";
+            return Err(Problem::new(format!("{field}.critical_zones"), message));
+        };
+        let zones: BTreeSet<ZoneId> = names.iter().map(|name| name.0).collect();
+        Ok(Some(Condition::CriticalZones { service, zones: zones.into_iter().collect() }))
     }
 
     fn verdict_condition(&self, field: &str, verdict: VerdictForm) -> Result<Condition, Problem> {
@@ -387,7 +402,7 @@ impl ExpectForm {
         let of_count = matches!(condition, Condition::Count { .. });
         let strays = [
             ("file", self.file.is_some() && !of_file),
-            ("service", self.service.is_some() && self.verdict.is_none()),
+            ("service", self.service.is_some() && self.verdict.is_none() && self.critical_zones.is_none()),
             ("server", self.server.is_some() && !of_server),
             ("percentile", self.percentile.is_some() && !of_latency),
             ("least", self.least.is_some() && !of_latency && self.recovery.is_none()),

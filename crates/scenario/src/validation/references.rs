@@ -462,8 +462,16 @@ impl<'a> Known<'a> {
                 format!("{name} is a service; expect its verdict as in service = {name:?}, verdict = \"up\""),
             )),
             // The condition may be checked before the removal.
-            Condition::ServiceVerdict { service, .. } if self.removed_services.contains(service.as_str()) => Ok(()),
+            Condition::ServiceVerdict { service, .. } | Condition::CriticalZones { service, .. }
+                if self.removed_services.contains(service.as_str()) =>
+            {
+                Ok(())
+            }
             Condition::ServiceVerdict { service, .. } => self.service(service).map_err(|message| ("service", message)),
+            Condition::CriticalZones { service, zones } => {
+                self.service(service).map_err(|message| ("service", message))?;
+                zones.iter().try_for_each(|zone| self.zone(*zone)).map_err(|message| ("critical_zones", message))
+            }
             Condition::Verdict { file: Some(file), .. }
             | Condition::Consistency { file: Some(file), .. }
             | Condition::Acknowledged { file, .. }

@@ -10,7 +10,7 @@ use crate::condition::Condition;
 use crate::sections::expect::{ExpectForm, LevelWord, OperationWord, RecoveryWord};
 use crate::syntax::document::Document;
 use crate::syntax::keywords::{Health, ServiceVerdictLabel, StatusLabel, VerdictLabel};
-use crate::writer::command::toml_string;
+use crate::writer::command::{toml_string, zone_text};
 use crate::writer::describe::describe;
 
 /// A single condition, wrapped for parsing.
@@ -45,6 +45,10 @@ impl Condition {
                     toml_string(service),
                     ServiceVerdictLabel::from(verdict).as_str()
                 )
+            }
+            Self::CriticalZones { service, zones } => {
+                let zones: Vec<String> = zones.iter().copied().map(zone_text).collect();
+                format!("service = {}, critical_zones = [{}]", toml_string(service), zones.join(", "))
             }
             Self::Acknowledged { file, version } => format!("file = {}, acknowledged = {version}", toml_string(file)),
             Self::Read { file, version } => format!("file = {}, read = {version}", toml_string(file)),
@@ -123,6 +127,8 @@ mod tests {
         let mut conditions: Vec<Condition> = own.map(|one| one.condition.clone()).collect();
         for text in [
             "primary = \"none\"",
+            "service = \"web\", critical_zones = []",
+            "service = \"web\", critical_zones = [\"A\", \"C\"]",
             "service = \"web\", verdict = \"one failure from down\"",
             "in_sync = [\"S1\", \"S3\"]",
             "file = \"a \\\"b\\\".txt\", read = 0",

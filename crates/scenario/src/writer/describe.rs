@@ -33,6 +33,12 @@ pub fn describe(condition: &Condition) -> String {
             format!("{file} is {}", VerdictLabel::from(verdict).as_str())
         }
         Condition::Verdict { file: None, verdict } => format!("every file is {}", VerdictLabel::from(verdict).as_str()),
+        Condition::CriticalZones { service, zones } if zones.is_empty() => {
+            format!("{service} survives the loss of any one zone")
+        }
+        Condition::CriticalZones { service, zones } => {
+            format!("{service} depends on {}", replicarium_engine::text::listed(zones))
+        }
         Condition::ServiceVerdict { service, verdict } => format!("{service} is {verdict}"),
         Condition::Acknowledged { file, version } => format!("the last acknowledged version of {file} is v{version}"),
         Condition::Read { file, version: 0 } => format!("the last read of {file} finds no file"),

@@ -14,16 +14,54 @@ use replicarium_scenario::{Condition, Counted, Health, StatusLabel};
 /// Sizes from this many bytes on are given in kB.
 const KILOBYTES_FROM: u64 = 10_000;
 
+/// Shorter times keep their decimals.
+const ROUNDED_FROM: Span = Span::from_millis(10);
+
 /// What was observed, as a clause without a full stop.
+#[derive(Clone)]
 pub(super) enum Fact {
     /// Its first letter is capitalized at the start of a sentence.
     Plain(String),
     /// It starts with a file name, which keeps its case.
     Named(String),
+    /// A plain clause, and the measured time that ends it.
+    Timed(String, Span),
+}
+
+impl Fact {
+    pub(super) fn rounded(self, condition: &Condition) -> Self {
+        match self {
+            Self::Timed(clause, time) => Self::Timed(clause, rounded_time(time, condition)),
+            fact => fact,
+        }
+    }
+}
+
+/// A measured time in whole milliseconds. It stays exact if rounding would hide its difference from the condition's
+/// limit.
+#[must_use]
+pub fn rounded_time(time: Span, condition: &Condition) -> Span {
+    let (Condition::Latency { least, most, .. } | Condition::Recovery { least, most, .. }) = condition else {
+        return time;
+    };
+    let rounded = Span::from_millis((time.as_micros() + 500) / 1_000);
+    let hides_difference = least.iter().chain(most).any(|limit| time.cmp(limit) != rounded.cmp(limit));
+    if time < ROUNDED_FROM || hides_difference { time } else { rounded }
 }
 
 /// The result of checking a condition. `at` is the time of the check, if the text should mention it.
 pub(super) fn result(condition: &Condition, is_met: bool, fact: Fact, at: Option<Span>) -> String {
+    let goal = goal_after(condition, is_met).map_or_default(|goal| format!(" {goal}"));
+    measurement(condition, fact, at) + &goal
+}
+
+/// The goal as a sentence, unless it would repeat the measurement.
+pub(super) fn goal_after(condition: &Condition, is_met: bool) -> Option<String> {
+    (!is_met || is_range(condition)).then(|| format!("{}.", goal(condition)))
+}
+
+/// A fact as a sentence.
+pub(super) fn measurement(condition: &Condition, fact: Fact, at: Option<Span>) -> String {
     let is_cumulative = match condition {
         Condition::Count { counted, .. } => {
             !matches!(counted, Counted::StoredBytes | Counted::BackupBytes | Counted::Servers)
@@ -34,19 +72,19 @@ pub(super) fn result(condition: &Condition, is_met: bool, fact: Fact, at: Option
         | Condition::Consistency { .. } => true,
         _ => false,
     };
-    let fact = match (fact, at) {
+    match (fact, at) {
+        (Fact::Timed(clause, time), _) => measurement(condition, Fact::Plain(format!("{clause} {}", shown(time))), at),
         (Fact::Plain(fact) | Fact::Named(fact), Some(at)) => {
-            format!("{} {}, {fact}", if is_cumulative { "As of" } else { "At" }, shown(at))
+            format!("{} {}, {fact}.", if is_cumulative { "As of" } else { "At" }, shown(at))
         }
-        (Fact::Named(fact), None) => fact,
+        (Fact::Named(fact), None) => format!("{fact}."),
         (Fact::Plain(mut fact), None) => {
             if let Some(first) = fact.get_mut(..1) {
                 first.make_ascii_uppercase();
             }
-            fact
+            format!("{fact}.")
         }
-    };
-    if is_met && !is_range(condition) { format!("{fact}.") } else { format!("{fact}. {}.", goal(condition)) }
+    }
 }
 
 /// Whether the condition has a limit that the observed value does not show.
@@ -60,7 +98,7 @@ fn is_range(condition: &Condition) -> bool {
 }
 
 /// What should hold, as a sentence that follows the fact.
-pub(super) fn goal(condition: &Condition) -> String {
+fn goal(condition: &Condition) -> String {
     match condition {
         Condition::Verdict { file, verdict } => {
             let (is_past, state) = state(*verdict);
@@ -68,11 +106,17 @@ pub(super) fn goal(condition: &Condition) -> String {
             format!("{subject} should {} {state}", if is_past { "have been" } else { "be" })
         }
         Condition::ServiceVerdict { verdict, .. } => format!("It should be {verdict}"),
+        Condition::CriticalZones { zones, .. } if zones.is_empty() => {
+            "It should survive the loss of any one zone".to_owned()
+        }
+        Condition::CriticalZones { zones, .. } => {
+            format!("It should depend on exactly {}", replicarium_engine::text::listed(zones))
+        }
         Condition::Acknowledged { version: 0, .. } => "No write should have been acknowledged".to_owned(),
         Condition::Acknowledged { version, .. } => format!("The goal is v{version}"),
         Condition::Read { version: 0, .. } => "The last read should find no such file".to_owned(),
         Condition::Read { version, .. } => format!("The last read should return v{version}"),
-        Condition::Copies { count, .. } => format!("It should have {}", fresh_copies(*count)),
+        Condition::Copies { count, .. } => format!("It should have {}", number(*count)),
         Condition::Health { server, health, .. } => {
             format!("The copy on {server} should be {}", Health::from(health).as_str())
         }
@@ -175,8 +219,9 @@ pub(super) fn verdict_of_all(files: usize, verdict: Verdict) -> Fact {
     })
 }
 
-pub(super) fn fresh_copies(count: u64) -> String {
-    counted(count, "fresh copy", "fresh copies")
+pub(super) fn copies(file: &str, count: u64, is_split: bool) -> Fact {
+    let (one, several) = if is_split { ("current shard", "current shards") } else { ("fresh copy", "fresh copies") };
+    Fact::Named(format!("{file} has {}", counted(count, one, several)))
 }
 
 pub(super) fn primaries(servers: &[ServerId]) -> Fact {
@@ -209,13 +254,11 @@ pub(super) fn latency(kind: OperationKind, percentile: usize, found: Option<Span
         100 => "maximum".to_owned(),
         _ => format!("p{percentile}"),
     };
-    Fact::Plain(match found {
-        None => format!("no {noun} succeeded, so there is no {statistic} latency"),
-        Some(found) => {
-            let samples = counted(samples as u64, noun, &format!("{noun}s"));
-            format!("the {statistic} latency of {samples} was {}", shown(found))
-        }
-    })
+    let Some(found) = found else {
+        return Fact::Plain(format!("no {noun} succeeded, so there is no {statistic} latency"));
+    };
+    let samples = counted(samples as u64, noun, &format!("{noun}s"));
+    Fact::Timed(format!("the {statistic} latency of {samples} was"), found)
 }
 
 pub(super) fn count(what: Counted, found: u64) -> Fact {
@@ -310,6 +353,15 @@ mod tests {
         let done = counting(Counted::Done, (Some(30), None), 41, true);
         assert_eq!(done, "41 operations succeeded. The goal is at least 30.");
         assert_eq!(counting(Counted::StaleReads, (Some(1), None), 2, true), "Two reads were stale.");
+    }
+
+    #[test]
+    fn times_are_rounded_unless_that_hides_a_miss() {
+        let most = Some(Span::from_millis(50));
+        let goal = Condition::Latency { kind: OperationKind::Write, percentile: 50, least: None, most };
+        for (micros, expected) in [(232_341, 232_000), (50_200, 50_200), (400, 400)] {
+            assert_eq!(rounded_time(Span::from_micros(micros), &goal).as_micros(), expected);
+        }
     }
 
     #[test]

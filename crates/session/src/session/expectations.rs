@@ -1,7 +1,7 @@
 //! Checks a scenario's expectations.
 
 use core::cmp::Ordering;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 use replicarium_consistency::{Answer, Level};
@@ -9,16 +9,17 @@ use replicarium_engine::check::{Claim, CopyHealth};
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::notation::shown;
 use replicarium_engine::replication::IS_SPLIT;
-use replicarium_engine::sim::{OperationId, ServerId, Span, Time};
+use replicarium_engine::sim::{ServerId, Span, Time, ZoneId};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::ledger::ServiceVerdict;
-use replicarium_engine::world::{Event, EventKind, OperationKind, OutcomeView, Recovery, Role, View};
+use replicarium_engine::world::{EventKind, OperationKind, OutcomeView, Role, View};
 use replicarium_scenario::embedding::{describe, percent};
 use replicarium_scenario::{Condition, Counted, Expectation, Health, RecoveryMeasure, StatusLabel};
 
+use super::counting::{at_percentile, count, ended_operations, last_recovery, latencies, measured_events};
 use super::expectation_text::{self as text, Fact};
 use super::modelled::{self, is_modelled};
-use crate::session::{EventList, Session};
+use crate::session::Session;
 
 /// Whether an expectation was met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,6 +41,10 @@ pub struct ExpectationResult {
     pub fulfilment: Fulfilment,
     /// What was found, followed by the goal unless that would repeat it.
     pub sentence: String,
+    /// What was found, without the goal, and with a time rounded as by [`rounded_time`](crate::rounded_time).
+    pub measurement: String,
+    /// The goal, unless it would repeat the measurement.
+    pub goal: Option<String>,
     /// The scenario's reason for the expectation; may be empty.
     pub because: String,
 }
@@ -65,12 +70,8 @@ impl Session {
         let mut results: BTreeMap<usize, ExpectationResult> = BTreeMap::new();
         for (index, expectation) in order {
             let at = self.start() + expectation.at;
-            let (fulfilment, sentence) = match at.cmp(&self.now()) {
-                Ordering::Greater => {
-                    let moment = shown(expectation.at);
-                    let expected = describe(&expectation.condition);
-                    (Fulfilment::Open, format!("The run has not reached {moment}, when it checks that {expected}."))
-                }
+            let mut result = match at.cmp(&self.now()) {
+                Ordering::Greater => open_result(at, expectation),
                 Ordering::Equal => loaded_judge()(self, expectation),
                 Ordering::Less => {
                     let past = past.get_or_insert_with(|| self.clone());
@@ -78,23 +79,12 @@ impl Session {
                     loaded_judge()(past, expectation)
                 }
             };
-            let sentence = self.in_own_words(&expectation.condition, sentence);
-            let because = expectation.because.clone();
-            results.insert(index, ExpectationResult { at, fulfilment, sentence, because });
+            for text in [&mut result.sentence, &mut result.measurement].into_iter().chain(&mut result.goal) {
+                *text = self.in_own_words(&expectation.condition, std::mem::take(text));
+            }
+            results.insert(index, result);
         }
         results.into_values().collect()
-    }
-
-    /// The sentence of an expectation's result without its goal, which an assessment must not give away.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn observation(&self, expectation: &Expectation, result: &ExpectationResult) -> String {
-        let goal = self.in_own_words(&expectation.condition, format!(" {}.", text::goal(&expectation.condition)));
-        match result.sentence.strip_suffix(&goal) {
-            Some(fact) => fact.to_owned(),
-            None if result.fulfilment == Fulfilment::Met => result.sentence.clone(),
-            None => "The run doesn't meet this criterion.".to_owned(),
-        }
     }
 
     /// A sentence about a condition, with the scenario's names for servers and roles.
@@ -105,7 +95,7 @@ impl Session {
     }
 }
 
-type Judge = fn(&Session, &Expectation) -> (Fulfilment, String);
+type Judge = fn(&Session, &Expectation) -> ExpectationResult;
 
 /// A split Wasm program leaves [`judge`] out of its first download.
 static JUDGE: OnceLock<Judge> = OnceLock::new();
@@ -118,12 +108,30 @@ fn loaded_judge() -> Judge {
     if IS_SPLIT { *JUDGE.get().expect("the part that checks expectations must be loaded first") } else { judge }
 }
 
-fn judge(session: &Session, expectation: &Expectation) -> (Fulfilment, String) {
-    let (is_met, fact) = examine(session, &session.view(), &expectation.condition);
-    let fulfilment = if is_met { Fulfilment::Met } else { Fulfilment::Failed };
+fn open_result(at: Time, Expectation { at: time, condition, because }: &Expectation) -> ExpectationResult {
+    let moment = shown(*time);
+    ExpectationResult {
+        at,
+        fulfilment: Fulfilment::Open,
+        sentence: format!("The run has not reached {moment}, when it checks that {}.", describe(condition)),
+        measurement: format!("The run has not reached {moment}."),
+        goal: None,
+        because: because.clone(),
+    }
+}
+
+fn judge(session: &Session, Expectation { at, condition, because }: &Expectation) -> ExpectationResult {
+    let (is_met, fact) = examine(session, &session.view(), condition);
     // A check at the end of the run needs no time.
-    let at = (expectation.at != session.scenario().until).then_some(expectation.at);
-    (fulfilment, text::result(&expectation.condition, is_met, fact, at))
+    let time = (*at != session.scenario().until).then_some(*at);
+    ExpectationResult {
+        at: session.start() + *at,
+        fulfilment: if is_met { Fulfilment::Met } else { Fulfilment::Failed },
+        sentence: text::result(condition, is_met, fact.clone(), time),
+        measurement: text::measurement(condition, fact.rounded(condition), time),
+        goal: text::goal_after(condition, is_met),
+        because: because.clone(),
+    }
 }
 
 /// Whether a condition holds now, and what was observed.
@@ -143,6 +151,7 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
             }
         }
         Condition::ServiceVerdict { service, verdict } => examine_service(session, service, *verdict),
+        Condition::CriticalZones { service, zones } => examine_zones(session, service, zones),
         Condition::Acknowledged { file, version } => row(file).map_or_else(
             || no_file(file),
             |row| {
@@ -160,7 +169,7 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
             || no_file(file),
             |row| {
                 let found = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count() as u64;
-                (found == *count, Fact::Named(format!("{file} has {}", text::fresh_copies(found))))
+                (found == *count, text::copies(file, found, session.description().splits_files()))
             },
         ),
         Condition::Health { file, server, health } => row(file).map_or_else(
@@ -258,6 +267,15 @@ fn examine_service(session: &Session, name: &str, expected: ServiceVerdict) -> (
     }
 }
 
+fn examine_zones(session: &Session, name: &str, expected: &[ZoneId]) -> (bool, Fact) {
+    let Some(row) = session.service_row(name) else { return (false, Fact::Named(format!("{name} does not exist"))) };
+    let Some(critical) = row.critical_zones else {
+        return (false, Fact::Named(format!("{name} is {}, so the loss of a zone was not tried", row.verdict)));
+    };
+    let zones: Vec<ZoneId> = critical.iter().map(|critical| critical.zone).collect();
+    (zones == expected, Fact::Named(describe(&Condition::CriticalZones { service: name.to_owned(), zones })))
+}
+
 fn examine_restorable(session: &Session, name: &str, expected: u64) -> (bool, Fact) {
     let file = session.world.files().find(|file| session.file_name(*file) == name);
     let version = match file.and_then(|file| session.restorable(file)) {
@@ -265,11 +283,6 @@ fn examine_restorable(session: &Session, name: &str, expected: u64) -> (bool, Fa
         _ => 0,
     };
     (version == expected, Fact::Plain(describe(&Condition::Restorable { file: name.to_owned(), version })))
-}
-
-/// The last restore and the time that it took, if it has finished.
-fn last_recovery(session: &Session) -> Option<(&Recovery, Span)> {
-    session.recoveries().last().and_then(|last| Some((last, last.time_to_recover()?)))
 }
 
 fn no_recovery(session: &Session) -> (bool, Fact) {
@@ -297,8 +310,9 @@ fn examine_recovery(
         RecoveryMeasure::Time => took,
         RecoveryMeasure::DataLost => recovery.lost_span,
     };
-    let value = if found == Span::ZERO { "zero".to_owned() } else { shown(found) };
-    (is_within(found, least, most), Fact::Plain(format!("the {} was {value}", measure.noun())))
+    let subject = format!("the {} was", measure.noun());
+    let fact = if found == Span::ZERO { Fact::Plain(format!("{subject} zero")) } else { Fact::Timed(subject, found) };
+    (is_within(found, least, most), fact)
 }
 
 fn examine_model(session: &Session, counted: Counted, least: Option<u64>, most: Option<u64>) -> (bool, Fact) {
@@ -368,127 +382,6 @@ fn examine_latency(
     most: Option<Span>,
 ) -> (bool, Fact) {
     let mut latencies = latencies(measured_events(session), kind);
-    latencies.sort_unstable();
-    let rank = (latencies.len() * percentile).div_ceil(100).max(1) - 1;
-    let found = latencies.get(rank).copied();
+    let found = at_percentile(&mut latencies, percentile).map(|sample| sample.latency);
     (found.is_some_and(|found| is_within(found, least, most)), text::latency(kind, percentile, found, latencies.len()))
-}
-
-/// The events that the metrics see. The writes of the initial files are not among them.
-fn measured_events(session: &Session) -> EventList<'_> {
-    session.events().skip(session.opening_events)
-}
-
-/// Counts the operations that start in these events. Returns how many succeeded and how many ended.
-fn ended_operations(events: EventList<'_>) -> (u64, u64) {
-    let mut started: BTreeSet<OperationId> = BTreeSet::new();
-    let mut ok = 0;
-    let mut ended = 0;
-    for event in events.iter().filter(|event| !event.kind.is_read_of_instance()) {
-        let (operation, is_ok) = match &event.kind {
-            EventKind::OperationStarted { operation, .. } => {
-                started.insert(*operation);
-                continue;
-            }
-            EventKind::OperationDone { operation, .. } | EventKind::OperationServed { operation, .. } => {
-                (operation, true)
-            }
-            EventKind::OperationFound { operation, version, corrupt, .. } => (operation, version.is_some() && !corrupt),
-            EventKind::OperationRefused { operation, .. } | EventKind::OperationUnknown { operation, .. } => {
-                (operation, false)
-            }
-            _ => continue,
-        };
-        if started.contains(operation) {
-            ended += 1;
-            ok += u64::from(is_ok);
-        }
-    }
-    (ok, ended)
-}
-
-fn latencies(events: EventList<'_>, kind: OperationKind) -> Vec<Span> {
-    let mut started: BTreeMap<OperationId, Time> = BTreeMap::new();
-    let mut latencies = Vec::new();
-    for event in events.iter().filter(|event| !event.kind.is_read_of_instance()) {
-        let ended = match &event.kind {
-            EventKind::OperationStarted { operation, kind: of, .. } if *of == kind => {
-                started.insert(*operation, event.at);
-                continue;
-            }
-            EventKind::OperationDone { operation, .. }
-            | EventKind::OperationFound { operation, .. }
-            | EventKind::OperationServed { operation, .. } => operation,
-            _ => continue,
-        };
-        latencies.extend(started.get(ended).map(|start| event.at.since(*start)));
-    }
-    latencies
-}
-
-fn count(session: &Session, view: &View, counted: Counted) -> u64 {
-    // The network loses messages, whatever their group.
-    let counts = |event: &Event| counted == Counted::LostMessages || !session.is_of_bypassed_group(event);
-    // A call and its read would count twice.
-    let counts =
-        |event: &Event| counts(event) && (counted == Counted::CorruptReads || !event.kind.is_read_of_instance());
-    let count =
-        |is_one: fn(&EventKind) -> u64| session.events().iter().filter(counts).map(|event| is_one(&event.kind)).sum();
-    match counted {
-        Counted::Done => count(|kind| {
-            let is_done = matches!(
-                kind,
-                EventKind::OperationDone { .. } | EventKind::OperationFound { .. } | EventKind::OperationServed { .. }
-            );
-            u64::from(is_done)
-        }),
-        Counted::Refused => count(|kind| u64::from(matches!(kind, EventKind::OperationRefused { .. }))),
-        Counted::Unknown => count(|kind| u64::from(matches!(kind, EventKind::OperationUnknown { .. }))),
-        Counted::Retried => count(|kind| u64::from(matches!(kind, EventKind::OperationRetried { .. }))),
-        Counted::CorruptReads => {
-            count(|kind| u64::from(matches!(kind, EventKind::OperationFound { corrupt: true, .. })))
-        }
-        Counted::StaleReads => {
-            let is_stale = |kind: &EventKind| matches!(kind, EventKind::OperationFound { operation, .. } if session.missed_by(*operation).is_some());
-            session.events().iter().filter(|event| is_stale(&event.kind)).count() as u64
-        }
-        Counted::LostFiles => {
-            let is_lost = |verdict| verdict == replicarium_engine::world::ledger::Verdict::LostAcknowledged;
-            view.ledger.rows.iter().filter(|row| is_lost(row.verdict)).count() as u64
-        }
-        Counted::DifferingFiles => {
-            session.world.files().filter_map(|file| session.site_difference(file)).count() as u64
-        }
-        Counted::Logged => count(|kind| u64::from(matches!(kind, EventKind::UpdateLogged { .. }))),
-        Counted::CutOff => count(|kind| if let EventKind::Truncated { count, .. } = kind { *count } else { 0 }),
-        Counted::Repeated => count(|kind| u64::from(matches!(kind, EventKind::RequestRepeated { .. }))),
-        Counted::Promotions => {
-            // The election during the opening gives a group its first leader, and replaces nobody.
-            let is_first =
-                |kind: &EventKind, at| at < session.start() && matches!(kind, EventKind::BecamePrimary { .. });
-            let incidents = session.events().incidents().iter();
-            incidents
-                .filter(|event| counts(event))
-                .filter(|event| session.appointment(&event.kind).is_some() && !is_first(&event.kind, event.at))
-                .count() as u64
-        }
-        Counted::Suspicions => count(|kind| u64::from(matches!(kind, EventKind::Suspected { .. }))),
-        Counted::Fenced => count(|kind| u64::from(matches!(kind, EventKind::Fenced { .. }))),
-        Counted::LostMessages => count(|kind| u64::from(matches!(kind, EventKind::MessageLost { .. }))),
-        Counted::FullCopies => count(|kind| u64::from(matches!(kind, EventKind::FullCopySent { .. }))),
-        Counted::Repairs => count(|kind| u64::from(matches!(kind, EventKind::RepairStarted { .. }))),
-        Counted::Trimmed => count(|kind| u64::from(matches!(kind, EventKind::Trimmed { .. }))),
-        Counted::RotFound => count(|kind| u64::from(matches!(kind, EventKind::RotFound { .. }))),
-        Counted::RotRepaired => count(|kind| u64::from(matches!(kind, EventKind::RotRepaired { .. }))),
-        Counted::WentAsync => count(|kind| u64::from(matches!(kind, EventKind::WentAsync { .. }))),
-        Counted::Servers => session.world.servers().count() as u64,
-        Counted::BackupBytes => session.backups().iter().map(|backup| backup.stored_bytes).sum(),
-        Counted::LostByRestore => last_recovery(session).map_or(0, |(recovery, _)| recovery.lost_writes),
-        Counted::RefusedCommands => session.refused() as u64,
-        Counted::BrokenInvariants => session.violations().len() as u64,
-        Counted::SentBytes => session.metrics().sent_bytes,
-        Counted::StoredBytes => session.metrics().stored_bytes,
-        // `examine` asks the model for these.
-        Counted::Nines | Counted::IndependentNines | Counted::DollarsPerTerabyte => 0,
-    }
 }

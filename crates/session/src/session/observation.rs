@@ -173,8 +173,9 @@ impl Session {
 
     fn named_row(&self, mut row: ServiceRow) -> ServiceRow {
         row.reason = self.named(row.reason);
-        for point in &mut row.single_points {
-            point.trouble.cause = self.named(std::mem::take(&mut point.trouble.cause));
+        let zones = row.critical_zones.iter_mut().flatten().map(|critical| &mut critical.trouble);
+        for trouble in row.single_points.iter_mut().map(|point| &mut point.trouble).chain(zones) {
+            trouble.cause = self.named(std::mem::take(&mut trouble.cause));
         }
         row
     }

@@ -60,3 +60,15 @@ fn a_call_waits_for_the_standby_balancer_and_names_the_instance_that_answers() -
     assert!(error.reason().contains("the load balancer on S4 was down"), "{error}");
     Ok(())
 }
+
+#[test]
+fn a_test_can_require_that_no_zone_is_critical() -> Outcome {
+    for (third, critical) in [("S3", &["East"][..]), ("S5", &[])] {
+        let mut cluster = two_sites(Cluster::builder().coordinator_servers(["S1", "S2", third]))?;
+        assert_eq!(cluster.critical_zones("web")?, critical);
+        cluster.kill("S3")?;
+        cluster.kill("S4")?;
+        failure(cluster.critical_zones("web"), ErrorKind::Unavailable);
+    }
+    Ok(())
+}

@@ -25,4 +25,6 @@ pub use super::assessment::quorums::QuorumEvidence;
 pub use super::assessment::verdict::Verdict;
 pub use super::cluster::leaders::Votes;
 pub use rows::{Ledger, LedgerRow};
-pub use services::{RecoveryStep, ServiceRecovery, ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint};
+pub use services::{
+    CriticalZone, RecoveryStep, ServiceRecovery, ServiceRow, ServiceTrouble, ServiceVerdict, SinglePoint,
+};

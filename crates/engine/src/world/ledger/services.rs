@@ -3,7 +3,7 @@
 use core::fmt;
 
 use crate::check::Scope;
-use crate::sim::{Content, ServerId};
+use crate::sim::{Content, ServerId, ZoneId};
 use crate::world::command::{Command, Placement};
 use crate::world::membership::advice::Advice;
 
@@ -117,6 +117,17 @@ pub struct SinglePoint {
     pub trouble: ServiceTrouble,
 }
 
+/// A zone whose loss stops or overloads a service, as a trial has shown.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CriticalZone {
+    /// The zone.
+    pub zone: ZoneId,
+    /// Its running servers that have a job for the service. If there is only one, that is a single point of failure too.
+    pub servers: Vec<ServerId>,
+    /// The service's state after the failover, before any instance is replaced.
+    pub trouble: ServiceTrouble,
+}
+
 /// One service's line in the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -134,6 +145,9 @@ pub struct ServiceRow {
     pub recovery: Option<ServiceRecovery>,
     /// The single points of failure. Under overload they are the kills that stop it, and none is tried while it is down.
     pub single_points: Vec<SinglePoint>,
+    /// The zones that are single points of failure, in their order. They don't change the verdict. `None` while the
+    /// service is down or overloaded, since none is tried then.
+    pub critical_zones: Option<Vec<CriticalZone>>,
     /// What the search for those has left out.
     pub scope: Scope,
 }

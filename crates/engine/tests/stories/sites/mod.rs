@@ -4,6 +4,7 @@ mod balancer;
 mod coordinator;
 mod random;
 mod tiers;
+mod zones;
 
 use std::collections::BTreeSet;
 

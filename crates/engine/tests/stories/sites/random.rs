@@ -2,8 +2,8 @@
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::sim::{Purpose, ServerId, Stream, Streams, ZoneId};
-use replicarium_engine::world::ledger::{ServiceRecovery, ServiceVerdict};
-use replicarium_engine::world::{Command, CopyCount, Direction, Placement, ServiceOption, WorldSettings};
+use replicarium_engine::world::ledger::{CriticalZone, ServiceRecovery, ServiceVerdict};
+use replicarium_engine::world::{Command, CopyCount, Direction, Placement, ServerStatus, ServiceOption, WorldSettings};
 
 use super::{PAGE, Site, WEB, write};
 use crate::setting;
@@ -101,6 +101,7 @@ fn check_verdict(mut site: Site) {
                 let is_marked = row.single_points.iter().any(|point| point.server == server);
                 assert_eq!(is_marked, fails_without(&site, &[server]), "the mark of {server}");
             }
+            check_zone_marks(&site, row.critical_zones.as_deref().expect("a working service has its zones tried"));
         }
         Some(ServiceRecovery::After(steps)) => {
             for step in steps {
@@ -111,6 +112,16 @@ fn check_verdict(mut site: Site) {
             assert_within_tiers(&site);
         }
         Some(other) => panic!("a trouble that has lasted needs advice, not {other:?}"),
+    }
+}
+
+fn check_zone_marks(site: &Site, critical: &[CriticalZone]) {
+    let servers = site.world.view().servers;
+    for zone in (0..3).map(ZoneId) {
+        let in_zone = servers.iter().filter(|server| server.zone == zone && server.status != ServerStatus::Killed);
+        let in_zone: Vec<ServerId> = in_zone.map(|server| server.id).collect();
+        let is_marked = critical.iter().any(|critical| critical.zone == zone);
+        assert_eq!(is_marked, fails_without(site, &in_zone), "the mark of {zone}");
     }
 }
 

@@ -89,7 +89,7 @@ impl<'a> KillTrials<'a> {
         TriedKills { scope, single_points }
     }
 
-    fn single_point(&mut self, name: &str, server: ServerId) -> Option<SinglePoint> {
+    pub fn single_point(&mut self, name: &str, server: ServerId) -> Option<SinglePoint> {
         let troubles = self.troubles.entry(server).or_insert_with(|| self.world.try_kills(&[server]).troubles());
         Some(SinglePoint { server, trouble: troubles.get(name)?.clone() })
     }

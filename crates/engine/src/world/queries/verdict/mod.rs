@@ -7,12 +7,14 @@ mod calls;
 mod kills;
 mod recovery;
 mod sentences;
+mod zones;
 
 use std::collections::BTreeMap;
 
 use self::calls::Sample;
 pub use self::kills::KillTrial;
 use self::kills::KillTrials;
+use self::zones::ZoneTrials;
 
 use crate::replication::Epoch;
 use crate::sim::{ClientId, ServerId, Span};
@@ -113,13 +115,14 @@ impl World {
         }
         let troubles = self.present_troubles();
         let mut kills = KillTrials::new(self);
+        let mut zones = ZoneTrials::new(self);
         let mut left_alone = None;
         let row = |service: &ServiceDescription| match troubles.get(&service.name) {
             Some(trouble) => {
                 let left_alone = left_alone.get_or_insert_with(|| self.left_alone());
                 self.troubled_row(service, trouble, left_alone, &mut kills)
             }
-            None => self.working_row(service, &mut kills),
+            None => self.working_row(service, &mut kills, &mut zones),
         };
         services.iter().map(row).collect()
     }
@@ -146,24 +149,34 @@ impl World {
             reason: sentences.join(" "),
             advice,
             recovery: Some(plan),
+            critical_zones: None,
             scope: self.kill_scope(service),
             single_points,
         }
     }
 
-    fn working_row(&self, service: &ServiceDescription, kills: &mut KillTrials<'_>) -> ServiceRow {
+    fn working_row(
+        &self,
+        service: &ServiceDescription,
+        kills: &mut KillTrials<'_>,
+        zones: &mut ZoneTrials<'_>,
+    ) -> ServiceRow {
         let tried = kills.tried_kills(service);
+        let zones = zones.tried_zones(service, kills);
         let is_at_risk = tried.has_fatal_kill();
         let verdict = if is_at_risk { ServiceVerdict::AtRisk } else { ServiceVerdict::Up };
         let advice = if is_at_risk { self.redundancy_plan(service) } else { Vec::new() };
+        let mut sentences = self.working_sentences(service, verdict, &tried, &advice);
+        sentences.extend(sentences::zone_consequences(&zones));
         ServiceRow {
             name: service.name.clone(),
             verdict,
-            reason: self.working_sentences(service, verdict, &tried, &advice).join(" "),
+            reason: sentences.join(" "),
             advice: advice.into_iter().next(),
             recovery: None,
             scope: tried.scope,
             single_points: tried.single_points,
+            critical_zones: Some(zones.critical),
         }
     }
 

@@ -1,11 +1,14 @@
 //! The sentences of a service's line in the ledger.
 
 use super::kills::TriedKills;
+use super::zones::TriedZones;
 use crate::client::Outcome;
 use crate::sim::ServerId;
 use crate::text::listed_with;
 use crate::world::engine::World;
-use crate::world::ledger::services::{RecoveryStep, ServiceRecovery, ServiceTrouble, ServiceVerdict, SinglePoint};
+use crate::world::ledger::services::{
+    CriticalZone, RecoveryStep, ServiceRecovery, ServiceTrouble, ServiceVerdict, SinglePoint,
+};
 use crate::world::membership::advice::{Advice, Blocker, Intervention};
 use crate::world::view::service::ServiceDescription;
 
@@ -159,4 +162,18 @@ pub(super) fn consequences(points: &[SinglePoint], verdict: ServiceVerdict) -> V
         format!("If {} is killed, it is {verdict}: {}.", listed_with(&servers, " or "), alike[0].trouble.cause)
     };
     points.chunk_by(|one, next| one.trouble == next.trouble).map(sentence).collect()
+}
+
+/// What the loss of a zone does, where that is more than the kill of one server.
+pub(super) fn zone_consequences(zones: &TriedZones) -> Vec<String> {
+    if zones.has_shared_zone && zones.critical.is_empty() {
+        return vec!["It also recovers from the loss of any one zone.".to_owned()];
+    }
+    let shared: Vec<&CriticalZone> = zones.critical.iter().filter(|critical| critical.servers.len() > 1).collect();
+    let sentence = |alike: &[&CriticalZone]| {
+        let zones: Vec<_> = alike.iter().map(|critical| critical.zone).collect();
+        let ServiceTrouble { verdict, cause, .. } = &alike[0].trouble;
+        format!("If {} is lost, it is {verdict}: {cause}.", listed_with(&zones, " or "))
+    };
+    shared.chunk_by(|one, next| one.trouble == next.trouble).map(sentence).collect()
 }

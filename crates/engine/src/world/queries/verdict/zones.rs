@@ -1,0 +1,58 @@
+//! Which zones a service can't do without. The trial is that of a server, with all servers of the zone killed at once.
+
+use std::collections::BTreeMap;
+
+use super::Troubles;
+use super::kills::KillTrials;
+use crate::sim::{ServerId, ZoneId};
+use crate::world::engine::World;
+use crate::world::ledger::services::CriticalZone;
+use crate::world::view::service::ServiceDescription;
+
+/// The results of losing each zone, for one service.
+pub(super) struct TriedZones {
+    pub critical: Vec<CriticalZone>,
+    /// Whether any zone has several of the service's servers, so that its loss says more than the single kills.
+    pub has_shared_zone: bool,
+}
+
+/// The losses of zones that have been tried in one world, for any of its services.
+pub(super) struct ZoneTrials<'a> {
+    world: &'a World,
+    troubles: BTreeMap<ZoneId, Troubles>,
+}
+
+impl<'a> ZoneTrials<'a> {
+    pub fn new(world: &'a World) -> Self {
+        Self { world, troubles: BTreeMap::new() }
+    }
+
+    pub fn tried_zones(&mut self, service: &ServiceDescription, kills: &mut KillTrials<'_>) -> TriedZones {
+        let mut tried = TriedZones { critical: Vec::new(), has_shared_zone: false };
+        for (zone, servers) in self.servers_by_zone(service) {
+            tried.has_shared_zone |= servers.len() > 1;
+            let trouble = match servers[..] {
+                [only] => kills.single_point(&service.name, only).map(|point| point.trouble),
+                _ => self.troubles_without(zone).get(&service.name).cloned(),
+            };
+            tried.critical.extend(trouble.map(|trouble| CriticalZone { zone, servers, trouble }));
+        }
+        tried
+    }
+
+    fn servers_by_zone(&self, service: &ServiceDescription) -> BTreeMap<ZoneId, Vec<ServerId>> {
+        let involved = self.world.servers_of_service(&service.name);
+        let mut zones: BTreeMap<ZoneId, Vec<ServerId>> = BTreeMap::new();
+        for (id, server) in self.world.cluster.servers.iter().filter(|(id, _)| involved.contains(id)) {
+            zones.entry(server.zone()).or_default().push(id);
+        }
+        zones
+    }
+
+    fn troubles_without(&mut self, zone: ZoneId) -> &Troubles {
+        let world = self.world;
+        self.troubles
+            .entry(zone)
+            .or_insert_with(|| world.try_kills(&world.cluster.servers_of(zone, |_| true)).troubles())
+    }
+}
