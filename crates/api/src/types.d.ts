@@ -105,6 +105,7 @@ export interface Commands {
     crash_coordinator: CoordinatorName;
     /** This node of the coordinator starts again. */
     restart_coordinator: CoordinatorName;
+    place_coordinator: ServerName[];
     /** An operator promotes this server, even if it is missing updates. */
     promote: ServerName;
     /** The election timer of this server expires now, in a protocol that elects its own leader. */

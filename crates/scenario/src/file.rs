@@ -355,8 +355,10 @@ impl ScenarioForm {
         };
         // A plan that was written for another protocol keeps the coordinator that it names.
         let mut planned = plan.iter().chain(tries.iter().flat_map(|one| &one.added));
-        let needs_coordinator =
-            |command: &Command| command.targets_coordinator() || matches!(command, Command::AddService { .. });
+        let needs_coordinator = |command: &Command| {
+            command.targets_coordinator()
+                || matches!(command, Command::AddService { .. } | Command::PlaceCoordinator { .. })
+        };
         let settings = self
             .settings(planned.any(|timed| needs_coordinator(&timed.command)))
             .map_err(|problem| Problem::new(problem.field, self.names.apply(problem.message)))?;

@@ -206,6 +206,12 @@ impl Cluster {
         self.run(|cluster| Ok(cluster.add_server_to_tier(&tier, zone.as_deref())?))
     }
 
+    #[wasm_bindgen(js_name = placeCoordinator)]
+    pub fn place_coordinator(&self, servers: &JsValue) -> Result<(), Failure> {
+        let servers: Vec<String> = typed(servers, "the servers must be an array such as [\"S1\", \"S2\", \"S3\"]")?;
+        self.run(|cluster| Ok(cluster.place_coordinator(&servers)?))
+    }
+
     #[wasm_bindgen(js_name = setCopies)]
     pub fn set_copies(&self, file: &JsValue, copies: &JsValue) -> Result<(), Failure> {
         let copies = typed(copies, "the number of copies must be a whole number from 1 to 255")?;

@@ -157,6 +157,8 @@ export class Cluster {
     addServer(zone?: string): ServerName;
     /** Like `addServer`, for a server that joins a tier. By default it goes to the tier's zone with the fewest of its servers. */
     addServerToTier(tier: string, zone?: string): ServerName;
+    /** Moves the coordinator's first nodes to these servers, and any others outside all zones. */
+    placeCoordinator(servers: readonly ServerName[]): void;
     /** Removes a server cleanly, and waits until it has left. */
     removeServer(server: ServerName): void;
     /** Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost. It also takes over each service of which it is a standby. */

@@ -30,6 +30,13 @@ impl Cluster {
         self.wait_for_newest_server()
     }
 
+    /// Moves the coordinator's first nodes to these servers, and any others outside all zones.
+    pub fn place_coordinator(&mut self, servers: impl IntoIterator<Item = impl AsRef<str>>) -> Result<(), Error> {
+        let servers = servers.into_iter().map(|server| self.find_server(server.as_ref())).collect::<Result<_, _>>()?;
+        self.execute(vec![Command::PlaceCoordinator { servers }])?;
+        Ok(())
+    }
+
     fn wait_for_newest_server(&mut self) -> Result<String, Error> {
         let server = self.session.world().servers().last().expect("a server was just added");
         self.run_until(&format!("Adding {server}"), |world| lag::server_lag(world, server))?;

@@ -127,6 +127,7 @@ pub fn is_test(command: &Command) -> bool {
         command,
         Command::AddServer { .. }
             | Command::AddServerToTier { .. }
+            | Command::PlaceCoordinator { .. }
             | Command::RemoveServer { .. }
             | Command::SetPolicy { .. }
             | Command::SetInstances { .. }

@@ -77,6 +77,7 @@ impl Event {
             | EventKind::SteppedDown { .. } => Importance::Failover,
             EventKind::ServerAdded { .. }
             | EventKind::TierJoined { .. }
+            | EventKind::CoordinatorMoved { .. }
             | EventKind::ServerLeaves { .. }
             | EventKind::RemovalWaits { .. }
             | EventKind::RemovalWaitsForService { .. }

@@ -559,6 +559,11 @@ pub enum EventKind {
         server: ServerId,
         targets: Vec<ServerId>,
     },
+    /// A node of the coordinator moves to a server, or else outside all zones.
+    CoordinatorMoved {
+        node: CoordinatorId,
+        server: Option<ServerId>,
+    },
 }
 
 impl EventKind {

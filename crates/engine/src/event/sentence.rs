@@ -135,6 +135,12 @@ texts! { names:
     EventKind::CoordinatorCrashed { node } =>
         "crashes".to_owned(),
         format!("{} crashed. Its decisions are safe on disk.", capital(&node.to_string()));
+    EventKind::CoordinatorMoved { node, server: Some(server) } =>
+        format!("{node} moves to {server}"),
+        format!("Node {} of the coordinator moved to {server}.", node.0);
+    EventKind::CoordinatorMoved { node, server: None } =>
+        format!("{node} leaves its server"),
+        format!("Node {} of the coordinator moved outside all zones.", node.0);
     EventKind::CoordinatorRestarted { node } =>
         "restarts".to_owned(),
         format!("{} restarted.", capital(&node.to_string()));

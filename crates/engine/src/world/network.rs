@@ -84,6 +84,43 @@ impl FaultyNetwork {
         self.residents.insert(host, node);
     }
 
+    /// Moves each node to a server in a zone, or else outside all zones. It gets the links of its new place, and its
+    /// messages in flight are lost. Returns an event for each of those.
+    pub fn relocate(&mut self, now: Time, places: &[(NodeId, Option<(NodeId, ZoneId)>)]) -> Vec<EventKind> {
+        let mut losses = Vec::new();
+        for &(node, _) in places {
+            losses.extend(self.remove(node, now));
+            self.residents.retain(|_, resident| *resident != node);
+            self.inherited_cuts.retain(|(from, to), _| *from != node && *to != node);
+            self.partitioned.remove(&node);
+        }
+        for &(node, place) in places {
+            if let Some((host, zone)) = place {
+                self.add_resident(node, host, zone);
+                self.copy_links(now, host, node);
+            } else {
+                self.add(node, None);
+                losses.extend(self.keep_isolated(now, node));
+            }
+        }
+        losses
+    }
+
+    fn copy_links(&mut self, now: Time, host: NodeId, node: NodeId) {
+        for other in self.nodes().filter(|other| ![host, node].contains(other)).collect::<Vec<_>>() {
+            for (model, (from, to)) in [((host, other), (node, other)), ((other, host), (other, node))] {
+                if self.is_cut(model.0, model.1) {
+                    self.network.cut(from, to, now);
+                }
+                let quality = self.quality(model.0, model.1);
+                self.network.set_quality(from, to, quality);
+                if let Some(isolated) = self.inherited_cuts.get(&model).copied() {
+                    self.inherited_cuts.insert((from, to), isolated);
+                }
+            }
+        }
+    }
+
     fn with_resident(&self, node: NodeId) -> impl Iterator<Item = NodeId> + Clone + use<> {
         core::iter::once(node).chain(self.residents.get(&node).copied())
     }

@@ -36,6 +36,7 @@ fn healthy(session: &Session) -> Session {
                 | Command::SetCopies { .. }
                 | Command::AddServer { .. }
                 | Command::AddServerToTier { .. }
+                | Command::PlaceCoordinator { .. }
                 | Command::RemoveServer { .. }
                 | Command::Backup { action: BackupAction::Snapshot, .. }
                 | Command::Restore { .. }

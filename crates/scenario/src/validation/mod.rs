@@ -3,3 +3,4 @@
 pub(crate) mod acks;
 pub(crate) mod quorums;
 pub(crate) mod references;
+mod services;

@@ -12,6 +12,7 @@ use replicarium_engine::world::{
 use crate::condition::Condition;
 use crate::error::Problem;
 use crate::sections::service::ServiceForm;
+use crate::validation::services::{check_balancer, check_balancer_timeout, service_problem};
 use crate::validation::{acks, quorums};
 use crate::{Highlight, Scenario, StepMoment, StoryStep};
 
@@ -122,36 +123,6 @@ fn check_opening(scenario: &Scenario, services: &[ServiceForm]) -> Result<(), Pr
     Ok(())
 }
 
-fn check_balancer(options: &[ServiceOption], server_count: usize) -> Result<(), String> {
-    for option in options {
-        let ServiceOption::Balancer(servers) = option else { continue };
-        option.check().map_err(|error| error.to_string())?;
-        if let Some(unknown) = servers.iter().find(|server| !(1..=server_count).contains(&usize::from(server.0))) {
-            return Err(format!("there is no server {unknown}; the cluster has {server_count} servers at that time"));
-        }
-    }
-    Ok(())
-}
-
-fn check_balancer_timeout(options: &[ServiceOption]) -> Result<(), String> {
-    let mut timeouts = options.iter().filter(|option| matches!(option, ServiceOption::BalancerTimeout(_)));
-    timeouts.try_for_each(ServiceOption::check).map_err(|error| error.to_string())
-}
-
-fn service_problem(number: usize, error: &CommandError) -> Problem {
-    let (key, message) = match error {
-        CommandError::NoFileToRead(file) => ("reads", format!("expected one of the [[files]], not {}", quoted(file))),
-        CommandError::TooManyInstances { .. } | CommandError::TierTooSmall { .. } => ("instances", error.to_string()),
-        CommandError::NoSuchTier { .. } => ("tier", error.to_string()),
-        CommandError::NameTaken(_) | CommandError::BadServiceName => ("name", error.to_string()),
-        CommandError::BadInstanceServers | CommandError::NoSuchServer(_) | CommandError::OutsideTier { .. } => {
-            ("servers", error.to_string())
-        }
-        _ => return Problem::new(format!("services[{number}]"), error.to_string()),
-    };
-    Problem::new(format!("services[{number}].{key}"), message)
-}
-
 type FieldError = (&'static str, String);
 
 impl<'a> Known<'a> {
@@ -195,6 +166,20 @@ impl<'a> Known<'a> {
         } else {
             Err(format!("there is no coordinator node {}; the coordinator has {count}", node.0))
         }
+    }
+
+    fn coordinator_servers(&self, servers: &[ServerId]) -> Result<(), String> {
+        let nodes = usize::from(self.scenario.settings.coordinators);
+        if servers.len() > nodes {
+            return Err(CommandError::TooFewNodes { nodes, servers: servers.len() }.to_string());
+        }
+        for (index, server) in servers.iter().enumerate() {
+            self.server(*server)?;
+            if servers[..index].contains(server) {
+                return Err(CommandError::SharedHost(*server).to_string());
+            }
+        }
+        Ok(())
     }
 
     fn node(&self, node: NodeId) -> Result<(), String> {
@@ -391,6 +376,7 @@ impl<'a> Known<'a> {
             Command::ZoneReturn { zone } => in_field("zone_return", self.zone(*zone)),
             Command::CrashCoordinator { .. } => targets("crash_coordinator"),
             Command::RestartCoordinator { .. } => targets("restart_coordinator"),
+            Command::PlaceCoordinator { servers } => in_field("place_coordinator", self.coordinator_servers(servers)),
         }
     }
 

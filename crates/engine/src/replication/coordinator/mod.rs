@@ -147,9 +147,13 @@ impl Coordinator {
 
     /// Sets timers that also allow for the cluster's links and disks.
     pub(crate) fn with_timing(mut self, timing: Timing) -> Self {
+        self.set_timing(timing);
+        self
+    }
+
+    pub(crate) fn set_timing(&mut self, timing: Timing) {
         self.configuration.timing = timing;
         self.consensus.unit = timing.coordinator_unit();
-        self
     }
 
     /// Whether it could elect a primary, but waits for a replica that may have more acknowledged updates.
@@ -617,7 +621,10 @@ impl Coordinator {
 
     fn notify_client(&self, client: NodeId, group: GroupId, out: &mut CoordinatorOut) {
         let membership = self.membership(group);
-        let primary = if self.is_electing(group) { None } else { membership.and_then(|membership| membership.primary) };
+        // An instance has no data to protect, so it keeps its visitors while no other can take over.
+        let is_service = self.configuration.groups.get(&group).is_some_and(|spec| !spec.keeps_files());
+        let is_withdrawn = self.is_electing(group) && !(is_service && self.is_election_stalled(group));
+        let primary = membership.filter(|_| !is_withdrawn).and_then(|membership| membership.primary);
         let mut members: Vec<ServerId> =
             membership.map_or_default(|membership| membership.in_sync.iter().copied().collect());
         let is_health_checked = self.configuration.health_checked.contains(&group);

@@ -4,6 +4,7 @@ use thiserror::Error;
 
 use crate::replication::ProtocolKind;
 use crate::sim::{ClientId, CoordinatorId, DRIFT_LIMIT_PPM, NodeId, SERVERS_LIMIT, ServerId, Span, ZoneId};
+use crate::text::counted;
 
 /// The maximum number of file names in a world.
 pub const FILES_LIMIT: usize = 100_000;
@@ -248,8 +249,14 @@ pub enum CommandError {
     TierTooSmall { instances: usize, tier: String, servers: usize },
     #[error("{node} runs on {server}, which is not running; restart or resume that server first")]
     HostDown { node: CoordinatorId, server: ServerId },
-    #[error("{0} runs a node of the coordinator, which can't move; rerun with other coordinator_servers")]
+    #[error("{0} runs a node of the coordinator, so move that to another server first")]
     HostsCoordinator(ServerId),
+    #[error("the coordinator has {}, so it can't run on {}", counted(*.nodes as u64, "node"), counted(*.servers as u64, "server"))]
+    TooFewNodes { nodes: usize, servers: usize },
+    #[error("{0} is listed twice, but a server runs at most one node of the coordinator")]
+    SharedHost(ServerId),
+    #[error("{0} is leaving the cluster, so a node of the coordinator can't move there")]
+    LeavingHost(ServerId),
     #[error("a load balancer runs on at most {BALANCER_SERVERS_LIMIT} servers, and each is named once")]
     BadBalancerServers,
     #[error("a load balancer's timeout must be from {} to a day", crate::notation::exact(BALANCER_TIMEOUT_MIN))]

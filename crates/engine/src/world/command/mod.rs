@@ -469,6 +469,11 @@ pub enum Command {
         /// The zone of the new server.
         zone: Option<ZoneId>,
     },
+    /// Moves the coordinator's first nodes to these servers, and any others outside all zones.
+    PlaceCoordinator {
+        /// The server of each node, in the order of the nodes.
+        servers: Vec<ServerId>,
+    },
 }
 
 impl Command {

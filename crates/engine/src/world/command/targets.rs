@@ -31,6 +31,7 @@ impl Command {
             Self::SetLink { quality, .. } => *quality != LinkQuality::default(),
             Self::AddServer { .. }
             | Self::AddServerToTier { .. }
+            | Self::PlaceCoordinator { .. }
             | Self::RemoveServer { .. }
             | Self::Write { .. }
             | Self::Read { .. }
@@ -85,6 +86,7 @@ impl Command {
             | Self::Backup { .. }
             | Self::AddServer { .. }
             | Self::AddServerToTier { .. }
+            | Self::PlaceCoordinator { .. }
             | Self::RemoveServer { .. }
             | Self::Write { .. }
             | Self::Read { .. }
@@ -194,6 +196,7 @@ impl Command {
             | Self::SetTraffic { .. }
             | Self::AddServer { .. }
             | Self::AddServerToTier { .. }
+            | Self::PlaceCoordinator { .. }
             | Self::HealAll
             | Self::SetPolicy { .. }
             | Self::SetWorkload { .. }

@@ -12,6 +12,7 @@ pub(crate) mod advice;
 mod balancer_advice;
 mod candidates;
 mod choice;
+mod coordinator;
 pub(crate) mod copies;
 mod instances;
 mod leadership;

@@ -117,6 +117,7 @@ impl World {
             Command::ZoneReturn { zone } => self.zone_return(zone),
             Command::CrashCoordinator { node } => self.crash_coordinator(node),
             Command::RestartCoordinator { node } => self.restart_coordinator(node),
+            Command::PlaceCoordinator { servers } => self.place_coordinator(servers),
             Command::TakeOver { file, server } => {
                 let group = self.planner().group_to_take_over(file, server)?;
                 self.take_over(group, server, true);

@@ -2,7 +2,7 @@
 
 use replicarium_engine::client::{Arrivals, Workload};
 use replicarium_engine::replication::{Acks, Detector};
-use replicarium_engine::sim::{CoordinatorId, ServerId, Span, ZoneId};
+use replicarium_engine::sim::{CoordinatorId, NodeId, ServerId, Span, ZoneId};
 use replicarium_engine::world::{Command, CommandError, Direction, Placement, WorldSettings};
 
 use super::random::check_runs;
@@ -121,6 +121,48 @@ fn nodes_that_have_lost_a_majority_of_their_disks_wait_for_an_operator() {
     assert_eq!(running_nodes(&site), [true; 3]);
 }
 
+fn place(hosts: &[u16]) -> Command {
+    Command::PlaceCoordinator { servers: servers(hosts.iter().copied()) }
+}
+
+#[test]
+fn a_node_that_has_moved_shares_the_fate_of_its_new_place() {
+    for (hosts, takes_over) in [(&[1, 3, 5][..], true), (&[3, 2, 1], false), (&[1], true)] {
+        let mut site = two_sites(&[1, 2, 3]);
+        site.apply(place(hosts));
+        site.run(1_000);
+        site.apply(Command::ZoneOutage { zone: ZONE_A });
+        site.run(10_000);
+        assert_eq!(site.writes.failed < 100, takes_over, "{hosts:?}");
+    }
+}
+
+#[test]
+fn a_node_that_moves_gets_the_cuts_of_its_new_server() {
+    let mut site = two_sites(&[1, 2, 3]);
+    site.apply(cut_off_zone_b());
+    site.apply(place(&[1, 4, 5]));
+    let is_cut = |node, other: NodeId| site.world.is_cut(CoordinatorId(node).into(), other);
+    assert!(is_cut(2, ServerId(1).into()) && is_cut(2, CoordinatorId(3).into()) && !is_cut(2, ServerId(3).into()));
+    assert!(is_cut(3, ServerId(3).into()) && !is_cut(3, CoordinatorId(1).into()));
+}
+
+#[test]
+fn the_node_of_a_dead_server_can_move_to_a_running_one() {
+    let mut site = two_sites(&[1, 2, 3]);
+    site.apply(kill(2));
+    for (hosts, error) in [
+        (&[2, 1, 3][..], CommandError::Down(ServerId(2))),
+        (&[1, 3, 3], CommandError::SharedHost(ServerId(3))),
+        (&[1, 3, 4, 5], CommandError::TooFewNodes { nodes: 3, servers: 4 }),
+    ] {
+        assert_eq!(site.try_apply(place(hosts)), Err(error));
+    }
+    site.apply(place(&[1, 5, 3]));
+    assert_eq!(running_nodes(&site), [true; 3]);
+    site.apply(Command::RemoveServer { server: ServerId(2) });
+}
+
 #[test]
 fn random_runs_with_the_coordinator_on_servers() {
     check_runs(
@@ -131,6 +173,7 @@ fn random_runs_with_the_coordinator_on_servers() {
         },
         |dice, site| {
             let node = CoordinatorId(1 + dice.below(3));
+            let hosts = (0..dice.below(4)).map(|_| dice.server(site)).collect();
             let zone_b = vec![ServerId(2).into(), ServerId(3).into()];
             let (first, second) = (dice.server(site).into(), dice.server(site).into());
             dice.pick(&[
@@ -138,6 +181,7 @@ fn random_runs_with_the_coordinator_on_servers() {
                 Command::RestartCoordinator { node },
                 Command::Partition { side: zone_b, direction: Direction::Both },
                 Command::CutLink { first, second },
+                Command::PlaceCoordinator { servers: hosts },
             ])
         },
     );

@@ -106,6 +106,8 @@ pub struct AtForm {
     crash_coordinator: Option<CoordinatorName>,
     /// Restarts a coordinator node.
     restart_coordinator: Option<CoordinatorName>,
+    /// Moves the coordinator's first nodes to these servers, and any others outside all zones.
+    place_coordinator: Option<Vec<ServerName>>,
     /// Promotes a server to primary, even if it is missing updates.
     promote: Option<ServerName>,
     /// Changes policy settings. Settings that can't change in a running cluster are refused.
@@ -487,6 +489,9 @@ impl AtForm {
         commands.extend(self.zone_return.map(|ZoneName(zone)| Command::ZoneReturn { zone }));
         commands.extend(self.crash_coordinator.map(|CoordinatorName(node)| Command::CrashCoordinator { node }));
         commands.extend(self.restart_coordinator.map(|CoordinatorName(node)| Command::RestartCoordinator { node }));
+        if let Some(servers) = &self.place_coordinator {
+            commands.push(Command::PlaceCoordinator { servers: servers.iter().map(|server| server.0).collect() });
+        }
         if let Some(form) = &self.policy {
             let changes = rules(&format!("{field}.policy"), form)?;
             commands.push(Command::SetPolicy { changes });

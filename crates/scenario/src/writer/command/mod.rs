@@ -101,6 +101,10 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
         Command::RestartCoordinator { node: coordinator } => {
             format!("restart_coordinator = {}", node(NodeId::Coordinator(*coordinator)))
         }
+        Command::PlaceCoordinator { servers } => {
+            let servers: Vec<String> = servers.iter().map(|server| node((*server).into())).collect();
+            format!("place_coordinator = [{}]", servers.join(", "))
+        }
         Command::Call { .. }
         | Command::CallByClient { .. }
         | Command::AddService { .. }
@@ -325,6 +329,7 @@ mod tests {
             "zone_return = \"C\"",
             "crash_coordinator = \"coordinator\"",
             "restart_coordinator = \"coordinator 3\"",
+            "place_coordinator = [\"S2\", \"S1\"]",
             "policy = { acks = 1, ack_when = \"in memory\", window = 4, min_in_sync = 2, fencing = false }",
             "policy = { acks = \"none\", when_short = \"wait\", failover = \"manual\", checksums = false }",
             "policy = { acks = \"all\", when_short = { time_out = \"1.5 s\" }, scrub_every = \"never\" }",

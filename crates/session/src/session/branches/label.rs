@@ -54,6 +54,7 @@ pub fn label(command: &Command) -> String {
         Command::SkewClock { server, .. } => format!("skew the clock of {server}"),
         Command::CrashCoordinator { node } => format!("crash {node}"),
         Command::RestartCoordinator { node } => format!("restart {node}"),
+        Command::PlaceCoordinator { .. } => "move the coordinator".to_owned(),
         Command::Call { service } => format!("call {service}"),
         Command::CallByClient { client, service } => format!("call {service} as {client}"),
         Command::AddService { service, .. } => format!("add the service {service}"),

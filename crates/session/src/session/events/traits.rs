@@ -143,6 +143,7 @@ table! {
     Kind::WorkloadChanged { client, .. } => incident(Fault, at(NodeId::Client(*client))), [];
     Kind::CoordinatorCrashed { node } | Kind::CoordinatorRestarted { node } =>
         incident(Fault, at(NodeId::Coordinator(*node))), [];
+    Kind::CoordinatorMoved { node, .. } => incident(Decision, at(NodeId::Coordinator(*node))), [];
     Kind::CopiesPlaced { file, .. } => incident(Data, Coordinator), [file];
     Kind::InstancesPlaced { file, .. } | Kind::ServiceChanged { file, .. } | Kind::ServiceRemoved { file } =>
         incident(Decision, Coordinator), [file];
