@@ -24,7 +24,7 @@ pub use compare::{
     OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
 };
 pub use experiment::settling::time_to_settle;
-pub use remedy::{BackupChange, Fix, RemedyChange, ServiceChange, SettingValue};
+pub use remedy::{BackupChange, Fix, RemedyChange, ServiceChange, SettingValue, SiteChange};
 pub use search::{
     Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure,
     DatabaseRemedy, DatabaseRow, DatabaseSearch, Doubt, RemedySearch, Search, SearchError, SearchFault, SearchGoal,

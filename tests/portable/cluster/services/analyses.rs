@@ -28,7 +28,7 @@ pub(super) fn run(scenario: Scenario) -> Session {
     session
 }
 
-fn audit(lines: &[&str]) -> AuditFindings {
+pub(super) fn audit(lines: &[&str]) -> AuditFindings {
     let mut audit = Audit::new(&run(scenario(lines)), AuditSettings { pairs: false, ..AuditSettings::default() });
     while audit.step().is_some() {}
     audit.finish()

@@ -5,6 +5,7 @@ mod answers;
 mod expectations;
 mod load;
 mod metrics;
+mod site_analyses;
 mod sites;
 mod takeover;
 mod verdicts;

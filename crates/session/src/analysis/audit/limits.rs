@@ -33,7 +33,7 @@ pub(super) fn scope(session: &Session, subjects: &Subjects, has_all_singles: boo
     files
         .map(|file| Omission::File(session.file_name(file).to_owned()))
         .chain(cases.map(|(cases, _)| Omission::Cases(cases.to_owned())))
-        .chain(subjects.services.first().map(|_| Omission::Router))
+        .chain(world.has_routed_service().then_some(Omission::Router))
         .chain(OTHER_FAULTS.map(Omission::Faults))
         .collect()
 }
@@ -45,10 +45,12 @@ fn separate_clients(world: &World) -> usize {
 /// The assumption on which the survival of a zone's loss may rest.
 pub(super) fn coordinator_site(topology: &Topology, world: &World) -> Option<String> {
     let zones = topology.servers.iter().map(|(_, zone)| zone).collect::<BTreeSet<_>>().len();
-    let has_coordinator = !topology.coordinators.is_empty() && world.settings().needs_coordinator();
+    let settings = world.settings();
+    let has_coordinator = settings.has_external_coordinator() && settings.needs_coordinator();
+    let subject = if settings.coordinator_servers.is_empty() { "The coordinator" } else { "A node of the coordinator" };
     let site = if zones == 2 { "a third site" } else { "a site of its own" };
     (has_coordinator && zones > 1 && !topology.shared_zones().is_empty())
-        .then(|| format!("The coordinator is outside all zones, so surviving the loss of a zone assumes {site}."))
+        .then(|| format!("{subject} is outside all zones, so surviving the loss of a zone assumes {site}."))
 }
 
 /// Notes on the shortcuts that the audit takes to save time.

@@ -2,11 +2,12 @@
 
 use replicarium_engine::check::LostWrite;
 use replicarium_engine::replication::{Acks, DataType, Policy, PolicyRemedy, Property, Standbys};
-use replicarium_engine::sim::EventId;
+use replicarium_engine::sim::{EventId, ServerId};
 use replicarium_engine::world::{Command, FileRequest, ServiceDescription};
 use replicarium_scenario::Scenario;
 
-use super::change::{BackupChange, RemedyChange, ServiceChange};
+use super::change::sites::{one_more_server, server_count};
+use super::change::{BackupChange, RemedyChange, ServiceChange, SiteChange};
 use super::copies::FileCopies;
 use super::offers::SettingValue;
 use super::policy::weakest_since;
@@ -16,6 +17,8 @@ use crate::session::Session;
 
 /// The maximum number of pairs of changes to try.
 const PAIRS_LIMIT: usize = 150;
+/// How many servers are tried for a standby load balancer.
+const STANDBYS_LIMIT: usize = 3;
 /// How many more copies of a file are tried.
 const MORE_COPIES_LIMIT: u8 = 3;
 
@@ -29,7 +32,10 @@ pub(crate) fn helpful(
 ) -> Vec<Vec<RemedyChange>> {
     let Design { scenario, file, .. } = design;
     let service = design.service.as_ref().and_then(|name| session.world.describe_service(name));
-    let servers = session.world.servers().count();
+    let settings = &scenario.settings;
+    let tier = service.as_ref().and_then(|service| service.tier);
+    let servers = session.world.servers().filter(|server| session.settings().tiers.admits(tier, *server)).count();
+    let new_server = one_more_server(settings, tier);
     let policy = weakest_since(session, file, since);
     let mut singles = single_changes(design, &policy, copies, edited_as(session));
     if let Some(service) = &service {
@@ -37,6 +43,11 @@ pub(crate) fn helpful(
         if trouble.is_about_availability() {
             let own = ServiceChange::candidates(service, servers).into_iter();
             singles.extend(own.map(|change| RemedyChange::Service(service.name.clone(), change)));
+            singles.extend((!singles.contains(&new_server)).then(|| new_server.clone()));
+            let initial = (1..).map(ServerId).take(settings.servers.len());
+            let standbys = SiteChange::standby_servers(session, service, initial).into_iter().take(STANDBYS_LIMIT);
+            let standbys = standbys.map(|server| SiteChange::StandbyBalancers(service.name.clone(), vec![server]));
+            singles.extend(standbys.filter(|_| trouble != Trouble::Overloaded).map(RemedyChange::Site));
         }
     }
     singles.sort_by_key(RemedyChange::price);
@@ -49,15 +60,17 @@ pub(crate) fn helpful(
             || (is_undone && matches!(change, RemedyChange::IdempotencyKey))
     });
     if is_conflict(lost, trouble) {
-        singles.retain(|change| !matches!(change, RemedyChange::OneMoreServer | RemedyChange::Copies { .. }));
+        singles.retain(|change| !change.adds_server() && !matches!(change, RemedyChange::Copies { .. }));
     }
     singles.retain(|change| has_effect(change, design));
     let mut sets = if let Some(configuration) = scenario.system() {
         system::sets(scenario, &configuration, singles, trouble, session.events().incidents())
     } else {
         let mut sets = by_cost(&singles);
-        sets.extend(dependent_pairs(&singles, &policy, scenario.settings.servers.len()));
-        sets.extend(service.and_then(|service| with_server_and_shared_load(&singles, &service.name, servers)));
+        sets.extend(dependent_pairs(&singles, &policy, server_count(settings, settings.tiers.file_tier(file))));
+        sets.extend(
+            service.and_then(|service| with_server_and_shared_load(&singles, &service.name, servers, new_server)),
+        );
         sort_by_cost(&mut sets);
         sets
     };
@@ -76,7 +89,8 @@ fn single_changes(
     edited_as: Option<DataType>,
 ) -> Vec<RemedyChange> {
     let settings = &design.scenario.settings;
-    let servers = settings.servers.len();
+    let tier = settings.tiers.file_tier(&design.file);
+    let servers = server_count(settings, tier);
     let has_standbys = policy.control.standbys != Standbys::default();
     // Named standbys need a number of acks.
     let fits = |remedy: &PolicyRemedy| {
@@ -96,11 +110,12 @@ fn single_changes(
         let counts = (now.saturating_add(1)..=all).filter(is_tried);
         found.extend(counts.map(|copies| RemedyChange::Copies { files: vec![design.file.clone()], copies }));
     }
-    if settings.coordinators < 3 && settings.needs_coordinator() {
-        found.push(RemedyChange::ThreeCoordinators);
+    if settings.needs_coordinator() {
+        let three = (settings.coordinators < 3).then_some(RemedyChange::ThreeCoordinators);
+        found.extend(SiteChange::spread_coordinator(settings).map(RemedyChange::Site).or(three));
     }
     let ack_level = RemedyChange::AckLevel(ack_level::default_ack_level(policy));
-    found.extend([RemedyChange::OneMoreServer, ack_level, RemedyChange::DefaultTimeouts]);
+    found.extend([one_more_server(settings, tier), ack_level, RemedyChange::DefaultTimeouts]);
     found.extend(BackupChange::candidates(design).into_iter().map(RemedyChange::Backup));
     if settings.clients.iter().any(|client| client.attempts > 1 && !client.with_key) {
         found.push(RemedyChange::IdempotencyKey);
@@ -152,10 +167,11 @@ fn sort_by_cost(sets: &mut [Vec<RemedyChange>]) {
 /// Whether a change that may save a file can help a service too.
 fn concerns_service(change: &RemedyChange, service: &ServiceDescription, trouble: Trouble) -> bool {
     match change {
-        RemedyChange::OneMoreServer => true,
+        RemedyChange::OneMoreServer if service.tier.is_none() => true,
         _ if trouble == Trouble::Overloaded => false,
         RemedyChange::Rule(PolicyRemedy::Control(_))
         | RemedyChange::ThreeCoordinators
+        | RemedyChange::Site(SiteChange::Coordinator(_))
         | RemedyChange::DefaultTimeouts
         | RemedyChange::DefaultRule(_) => true,
         _ => service.reads.is_some(),
@@ -163,10 +179,15 @@ fn concerns_service(change: &RemedyChange, service: &ServiceDescription, trouble
 }
 
 /// A standby's capacity counts only once the load is shared, so an instance on a new server takes three changes.
-fn with_server_and_shared_load(singles: &[RemedyChange], service: &str, servers: usize) -> Option<Vec<RemedyChange>> {
+fn with_server_and_shared_load(
+    singles: &[RemedyChange],
+    service: &str,
+    servers: usize,
+    new_server: RemedyChange,
+) -> Option<Vec<RemedyChange>> {
     let own = |change| RemedyChange::Service(service.to_owned(), change);
     let instances = ServiceChange::Instances(u8::try_from(servers + 1).ok()?);
-    let changes = vec![own(ServiceChange::ShareLoad), own(instances), RemedyChange::OneMoreServer];
+    let changes = vec![own(ServiceChange::ShareLoad), own(instances), new_server];
     changes.iter().all(|change| singles.contains(change)).then_some(changes)
 }
 
@@ -197,11 +218,13 @@ pub(crate) fn with_one_more_server(
     since: EventId,
 ) -> Vec<Vec<RemedyChange>> {
     let policy = weakest_since(session, file, since);
-    let servers = session.scenario().settings.servers.len();
+    let settings = &session.scenario().settings;
+    let tier = settings.tiers.file_tier(file);
+    let servers = server_count(settings, tier);
     let possible = policy.remedies(servers, false);
     let rules = policy.remedies(servers + 1, false).into_iter().filter(|rule| !possible.contains(rule));
     let with_server = |rule| {
-        let mut changes = vec![RemedyChange::OneMoreServer, RemedyChange::Rule(rule)];
+        let mut changes = vec![one_more_server(settings, tier), RemedyChange::Rule(rule)];
         if copies.are_too_few_for(&changes, &policy) {
             changes.extend(
                 u8::try_from(servers + 1).map(|copies| RemedyChange::Copies { files: vec![file.to_owned()], copies }),

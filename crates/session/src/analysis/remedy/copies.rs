@@ -26,6 +26,7 @@ impl FileCopies {
             _ => None,
         };
         let placement = opening.or_else(|| design.all_commands().find_map(written)).unwrap_or(Placement::EveryServer);
+        let placement = scenario.settings.granted_placement(file, placement);
         let is_promotion = |command: &Command| matches!(command, Command::Promote { .. } | Command::TakeOver { .. });
         Self {
             now: number(placement.copies()),

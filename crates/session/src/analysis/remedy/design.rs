@@ -87,6 +87,7 @@ impl Design {
     /// Each number of copies that an adjustable file is ever given.
     fn adjustable_copies(&self) -> BTreeSet<(String, u8)> {
         let first = |file: &String, placement: &Placement| {
+            let placement = self.scenario.settings.granted_placement(file, *placement);
             let count = number(placement.copies()).filter(|_| matches!(placement, Placement::Adjustable(_)))?;
             Some((file.clone(), count))
         };

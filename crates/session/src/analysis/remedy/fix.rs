@@ -129,8 +129,7 @@ impl Fix {
         let mut changed = system::changed(scenario, &self.changes).unwrap_or_else(|| scenario.clone());
         changed.plan = self.translate(&scenario.plan);
         // Where the copies go depends on the number of servers.
-        let (servers, others): (Vec<_>, Vec<_>) =
-            self.changes.iter().partition(|change| **change == RemedyChange::OneMoreServer);
+        let (servers, others): (Vec<_>, Vec<_>) = self.changes.iter().partition(|change| change.adds_server());
         for change in servers.into_iter().chain(others) {
             change.apply(&mut changed);
         }

@@ -29,7 +29,7 @@ mod system;
 use replicarium_systems::{Configuration, Safeguard};
 
 pub(super) use self::candidates::{helpful, with_one_more_server};
-pub use self::change::{BackupChange, RemedyChange, ServiceChange};
+pub use self::change::{BackupChange, RemedyChange, ServiceChange, SiteChange};
 pub(super) use self::copies::FileCopies;
 pub(super) use self::design::Design;
 pub use self::fix::Fix;

@@ -1,15 +1,17 @@
 //! Changes that are made by commands in a running cluster: more copies or instances, the servers for them, shared load,
 //! and one safer rule.
 
+use std::collections::BTreeMap;
+
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::CopyCount;
-use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_engine::sim::{FileId, ServerId, TierId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{ServerStatus, ServiceDescription, View};
 use replicarium_scenario::TimedCommand;
 
 use super::change::services::{more_instances, wanted_instances};
-use super::change::{RemedyChange, ServiceChange, revival};
+use super::change::{RemedyChange, ServiceChange, SiteChange, revival};
 use crate::analysis::adjustable::wanted_copies;
 use crate::session::Session;
 
@@ -52,18 +54,37 @@ impl RunningCluster {
         let own = |change| RemedyChange::Service(service.name.clone(), change);
         let sharing = [None].into_iter().chain((!service.shares_load).then_some(Some(ServiceChange::ShareLoad)));
         let copies = [None].into_iter().chain(service.reads.map(|_| u8::try_from(faults + 1).ok()));
+        let standbys = self.standby_balancers(service, faults);
         let mut sets = Vec::new();
         for instances in [None].into_iter().chain(more_instances(service, self.servers_limit, faults).map(Some)) {
             for (copies, sharing) in copies.clone().flat_map(|copies| sharing.clone().map(move |one| (copies, one))) {
                 // The present instances need their servers too, so that bringing one back is a fix of its own.
-                let servers = wanted_instances(service).max(instances.max(copies).map_or(0, usize::from));
-                let mut changes = self.enough_servers(servers, view);
+                let own_need = (service.tier, wanted_instances(service).max(instances.map_or(0, usize::from)));
+                let file_need = service.reads.map(|file| (self.tier(file), copies.map_or(0, usize::from)));
+                let Some(mut changes) = self.enough_servers([own_need].into_iter().chain(file_need), view) else {
+                    continue;
+                };
+                changes.extend(standbys.clone());
                 changes.extend(instances.map(ServiceChange::Instances).into_iter().chain(sharing).map(own));
                 changes.extend(copies.and_then(|copies| self.more_copies(service.reads.as_slice(), copies)));
                 sets.push(changes);
             }
         }
         sets
+    }
+
+    /// The standbys with which a service's load balancer, if it has one, outlasts so many faults.
+    fn standby_balancers(&self, service: &ServiceDescription, faults: usize) -> Option<RemedyChange> {
+        let world = &self.session.world;
+        let running = service.balancers.iter().filter(|balancer| world.is_up(balancer.server)).count();
+        let servers = world.servers().filter(|server| world.is_up(*server) && world.is_staying(*server));
+        let mut standbys = SiteChange::standby_servers(&self.session, service, servers);
+        standbys.truncate((faults + 1).saturating_sub(running));
+        (!standbys.is_empty()).then(|| RemedyChange::Site(SiteChange::StandbyBalancers(service.name.clone(), standbys)))
+    }
+
+    fn tier(&self, file: FileId) -> Option<TierId> {
+        self.session.settings().tiers.file_tier(self.session.file_name(file))
     }
 
     /// The fewest copies come first, and with each number the cheapest rule.
@@ -74,9 +95,11 @@ impl RunningCluster {
         let mut sets = Vec::new();
         for copies in 2..=u8::try_from(self.servers_limit).unwrap_or(u8::MAX) {
             for rule in [None].into_iter().chain(policy.remedies(copies.into(), false).into_iter().map(Some)) {
-                let mut changes = self.enough_servers(copies.into(), view);
                 // A rule applies to every file.
-                changes.extend(self.more_copies(if rule.is_some() { &all } else { &lost }, copies));
+                let files = if rule.is_some() { &all } else { &lost };
+                let needs = files.iter().map(|file| (self.tier(*file), copies.into()));
+                let Some(mut changes) = self.enough_servers(needs, view) else { continue };
+                changes.extend(self.more_copies(files, copies));
                 changes.extend(rule.map(RemedyChange::Rule));
                 sets.push(changes);
             }
@@ -92,17 +115,42 @@ impl RunningCluster {
         files
     }
 
-    /// The changes after which so many servers are in service.
-    fn enough_servers(&self, needed: usize, view: &View) -> Vec<RemedyChange> {
-        let staying = view.servers.iter().filter(|server| self.session.is_staying(server.id));
-        let (killed, others): (Vec<_>, Vec<_>) = staying.partition(|server| server.status == ServerStatus::Killed);
-        let missing = needed.saturating_sub(others.len());
-        let added = missing.min(self.servers_limit.saturating_sub(view.servers.len()));
-        // A killed server comes back empty, so it can stand in for a new one.
-        let wanted = others.into_iter().chain(killed.into_iter().take(missing - added)).map(|server| server.id);
-        let absent: Vec<ServerId> = wanted.filter(|server| revival(*server, view).is_some()).collect();
-        let revived = (!absent.is_empty()).then_some(RemedyChange::BringBack(absent));
-        revived.into_iter().chain((added > 0).then_some(RemedyChange::AddServers(added))).collect()
+    /// The changes after which so many servers are in service in each tier, or in the cluster. None if a tier can't have them.
+    fn enough_servers(
+        &self,
+        needs: impl Iterator<Item = (Option<TierId>, usize)>,
+        view: &View,
+    ) -> Option<Vec<RemedyChange>> {
+        let mut by_tier = BTreeMap::new();
+        for (tier, needed) in needs {
+            by_tier.insert(tier, needed.max(by_tier.get(&tier).copied().unwrap_or(0)));
+        }
+        let tiers = &self.session.settings().tiers;
+        let mut absent: Vec<ServerId> = Vec::new();
+        let mut additions = Vec::new();
+        let mut all_added = 0;
+        // The whole cluster comes last, because it counts the tiers' new servers too.
+        for (tier, needed) in by_tier.into_iter().rev() {
+            let staying = view
+                .servers
+                .iter()
+                .filter(|server| self.session.is_staying(server.id) && tiers.admits(tier, server.id));
+            let (killed, others): (Vec<_>, Vec<_>) = staying.partition(|server| server.status == ServerStatus::Killed);
+            let missing = needed.saturating_sub(others.len() + if tier.is_none() { all_added } else { 0 });
+            let added = missing.min(self.servers_limit.saturating_sub(view.servers.len() + all_added));
+            if tier.is_some() && missing - added > killed.len() {
+                return None;
+            }
+            // A killed server comes back empty, so it can stand in for a new one.
+            let wanted = others.into_iter().chain(killed.into_iter().take(missing - added)).map(|server| server.id);
+            absent.extend(wanted.filter(|server| revival(*server, view).is_some()));
+            let in_tier = |tier| RemedyChange::Site(SiteChange::AddServers(tiers.name(tier).to_owned(), added));
+            additions.extend((added > 0).then(|| tier.map_or(RemedyChange::AddServers(added), in_tier)));
+            all_added += added;
+        }
+        absent.sort_unstable();
+        absent.dedup();
+        Some((!absent.is_empty()).then_some(RemedyChange::BringBack(absent)).into_iter().chain(additions).collect())
     }
 
     /// None if all of the files have that many.

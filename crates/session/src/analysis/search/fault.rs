@@ -196,7 +196,16 @@ impl InjectedFault {
             }
             Self::Timeout(_) => vec![Command::ForceTimeout { server }],
             Self::Remove(_) => vec![Command::RemoveServer { server }],
-            Self::Add => vec![Command::AddServer { zone: None }],
+            Self::Add => {
+                let tiers = &cluster.world.settings().tiers;
+                let tier = tiers.server_tier(server).map(|tier| tiers.name(tier).to_owned());
+                vec![
+                    tier.map_or(Command::AddServer { zone: None }, |tier| Command::AddServerToTier {
+                        tier,
+                        zone: None,
+                    }),
+                ]
+            }
             Self::Clock { is_ahead, .. } => {
                 let jump = CLOCK_JUMP.as_micros().cast_signed();
                 vec![Command::SkewClock { server, offset_us: if is_ahead { jump } else { -jump }, drift_ppm: 0 }]
@@ -251,7 +260,7 @@ fn cut(node: NodeId, peer: NodeId, direction: Direction) -> Command {
 pub(super) fn is_counted(command: &Command) -> bool {
     match command {
         Command::SkewClock { offset_us: 0, drift_ppm: 0, .. } => false,
-        Command::AddServer { .. } | Command::RemoveServer { .. } => true,
+        Command::AddServer { .. } | Command::AddServerToTier { .. } | Command::RemoveServer { .. } => true,
         command => command.is_fault(),
     }
 }

@@ -49,12 +49,10 @@ impl Target {
         if members.is_empty() || world.fixed_servers(group).is_some() {
             members = world.fixed_servers(group).map_or_else(|| world.servers().collect(), <[ServerId]>::to_vec);
         }
-        // A service fails with its file, so faults hit the servers of both.
-        if world.describe_service(&name).is_some_and(|service| service.reads.is_some()) {
-            let mut of_file = world.servers_of_service(&name);
-            of_file.retain(|server| !members.contains(server));
-            members.extend(of_file);
-        }
+        // A service fails with its file, its load balancer and the coordinator, so faults hit their servers too.
+        let mut involved = world.servers_of_service(&name);
+        involved.retain(|server| !members.contains(server));
+        members.extend(involved);
         let roles = Roles::new(members, status.and_then(|status| status.leader));
         let has_leader = world.description(group).has_leader();
         Some(Self { name, file, group, roles, has_leader, has_other_file: false, is_inconsistent: false })
@@ -125,7 +123,11 @@ pub(super) fn choose(
     if settings.goals.iter().any(|goal| matches!(goal, SearchGoal::Outage | SearchGoal::Overload)) {
         let services = world.service_names().filter(|name| !is_examined(name));
         omissions.extend(services.map(|name| Omission::Service(name.to_owned())));
-        omissions.extend(world.service_names().next().map(|_| Omission::Router));
+        omissions.extend(world.has_routed_service().then_some(Omission::Router));
+        let is_hit = |server| targets.iter().any(|target| target.roles.members.contains(server));
+        if !world.settings().coordinator_servers.iter().all(is_hit) {
+            omissions.push(Omission::Cases("the servers that only run the coordinator".to_owned()));
+        }
     }
     Ok((targets, omissions))
 }

@@ -110,6 +110,12 @@ impl World {
         KillTrial(trial)
     }
 
+    /// Whether any service has no load balancer, and so relies on the visitors' router, which no fault reaches.
+    #[must_use]
+    pub fn has_routed_service(&self) -> bool {
+        self.service_names().filter_map(|name| self.describe_service(name)).any(|service| service.balancers.is_empty())
+    }
+
     /// The parts of a service that no kill of a server reaches.
     pub(super) fn kill_scope(&self, service: &ServiceDescription) -> Scope {
         let router = service.balancers.is_empty().then_some(Omission::Router);

@@ -2,6 +2,7 @@
 
 mod backups;
 pub(super) mod services;
+pub(super) mod sites;
 
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::replication::{ControlRemedy, CopyCount, OperationOptions, PolicyRemedy, Price, Standbys};
@@ -13,6 +14,7 @@ use replicarium_systems::Safeguard;
 
 pub use self::backups::BackupChange;
 pub use self::services::ServiceChange;
+pub use self::sites::SiteChange;
 use super::offers::SettingValue;
 use super::{ack_level, copies, defaults};
 use crate::analysis::trouble::Trouble;
@@ -61,6 +63,8 @@ pub enum RemedyChange {
     AddServers(usize),
     /// Restart, resume or reconnect these servers of a running cluster.
     BringBack(Vec<ServerId>),
+    /// Change a tier, a load balancer or the place of the coordinator.
+    Site(SiteChange),
 }
 
 impl RemedyChange {
@@ -69,6 +73,7 @@ impl RemedyChange {
         match self {
             Self::Rule(remedy) => (remedy.price(), 0),
             Self::Service(_, change) => change.price(),
+            Self::Site(change) => change.price(),
             Self::ReadFromPrimary => (Price::Load, 0),
             Self::IdempotencyKey | Self::BringBack(_) => (Price::NextToNothing, 0),
             Self::AnyStandby | Self::DefaultRule(_) => (Price::Trust, 0),
@@ -90,6 +95,12 @@ impl RemedyChange {
         let happened = |is_it: fn(&EventKind) -> bool| incidents.iter().any(|event| is_it(&event.kind));
         match self {
             Self::ThreeCoordinators => happened(|kind| matches!(kind, EventKind::CoordinatorCrashed { .. })),
+            Self::Site(SiteChange::Coordinator(_)) => {
+                trouble.is_about_availability()
+                    && happened(|kind| {
+                        matches!(kind, EventKind::CoordinatorCrashed { .. } | EventKind::Partitioned { .. })
+                    })
+            }
             Self::DefaultTimeouts | Self::AnyStandby => trouble == Trouble::Failed,
             Self::Backup(BackupChange::ArchiveLog) => {
                 trouble.is_loss()
@@ -117,6 +128,11 @@ impl RemedyChange {
 
     pub(crate) fn safeguard(&self) -> Option<Safeguard> {
         if let Self::System(safeguard) = self { Some(*safeguard) } else { None }
+    }
+
+    /// Whether it adds a server to the design, in a tier or in none.
+    pub(super) fn adds_server(&self) -> bool {
+        matches!(self, Self::OneMoreServer | Self::Site(SiteChange::OneMoreServer(_)))
     }
 
     /// How many copies it gives a file, if it changes that.
@@ -149,6 +165,7 @@ impl RemedyChange {
         use core::mem::discriminant;
         match (self, other) {
             (Self::Service(_, one), Self::Service(_, other)) => discriminant(one) == discriminant(other),
+            (Self::Site(one), Self::Site(other)) => discriminant(one) == discriminant(other),
             (Self::Backup(one), Self::Backup(other)) => discriminant(one) == discriminant(other),
             _ => discriminant(self) == discriminant(other) && self.rule() == other.rule(),
         }
@@ -175,6 +192,7 @@ impl RemedyChange {
             Self::System(_) | Self::BringBack(_) => {}
             Self::Service(service, change) => change.apply(scenario, service),
             Self::Backup(change) => change.apply(scenario),
+            Self::Site(change) => change.apply(scenario),
             Self::AckLevel(least) => ack_level::raise_clients(&mut settings.policy, *least),
             Self::DefaultRule(name) => settings.policy.control = defaults::with_default(settings.policy.control, name),
             Self::AnyStandby => settings.policy.control.standbys = Standbys::default(),
@@ -195,6 +213,7 @@ impl RemedyChange {
             (Self::Service(service, change), about) if about.service() == Some(service) => {
                 return Some(change.translate(command));
             }
+            (Self::Site(change), _) => return change.translate(command),
             (Self::AckLevel(least), Command::WithOptions { options, .. }) => {
                 *options = ack_level::raised(*options, *least);
             }
@@ -237,6 +256,7 @@ impl RemedyChange {
                 files.iter().map(|file| Command::SetCopies { file: file.clone(), copies, server: None }).collect()
             }
             Self::Service(service, change) => vec![change.command(service.clone())],
+            Self::Site(change) => change.commands(session)?,
             Self::AddServers(count) => vec![Command::AddServer { zone: None }; *count],
             Self::BringBack(servers) => {
                 let view = session.view();
@@ -255,6 +275,7 @@ impl RemedyChange {
             Self::Rule(remedy) => remedy.cost(),
             Self::Backup(change) => change.cost(),
             Self::Service(_, change) => change.cost(),
+            Self::Site(change) => change.cost(),
             Self::System(safeguard) if !safeguard.is_alternative() => safeguard.cost(),
             Self::AckLevel(_) => "slower operations, which fail while too few servers answer",
             Self::AnyStandby => "no control over which replicas have a write",
@@ -282,6 +303,7 @@ impl RemedyChange {
             Self::System(safeguard) => describe_safeguard(*safeguard),
             Self::Backup(change) => change.clause(),
             Self::Service(_, change) => change.clause(),
+            Self::Site(change) => change.clause(),
             Self::ReadFromPrimary => format!("read from the {leader} only"),
             Self::Copies { files, copies } if files.len() > NAMES_LIMIT => {
                 format!("keep {copies} copies of {}", counted(files.len() as u64, "file"))

@@ -72,10 +72,13 @@ impl Kind for Unserved {
             steps.list_all(last(&|kind| matches!(kind, EventKind::TrafficChanged { file, .. } if *file == service.id)));
         }
         if !self.trouble.lacks_file {
-            let stopped = service.servers.iter().filter(|server| !session.world.is_up(**server));
+            let balancers = service.balancers.iter().map(|balancer| &balancer.server);
+            let stopped = service.servers.iter().chain(balancers).filter(|server| !session.world.is_up(**server));
             steps.list_all(stopped.filter_map(|server| stops(events, *server).next_back()));
         }
         steps.list_all(failed_calls(session, service.id).next_back().map(|event| event.id));
+        let ServiceTrouble { verdict, cause, .. } = &self.trouble;
+        steps.set_headline(Statement::quote(format!("{name} is {verdict}: {cause}.")));
         Some(Statement::quote(session.world.service_row(name)?.reason))
     }
 }
