@@ -26,6 +26,7 @@ pub mod monitor;
 pub mod opening;
 pub mod origin;
 pub mod payload;
+pub mod redesign;
 pub mod result;
 pub mod time;
 pub mod transfer;

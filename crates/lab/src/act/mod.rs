@@ -103,6 +103,8 @@ pub(crate) enum Dialog {
     Write(Draft),
     /// A server's copy of a file, from the table.
     Copy(ServerId, FileId),
+    /// Asks for a server's name.
+    Rename(ServerId),
     Backup(BackupQuestion),
     /// The cluster has files with the names of these.
     Overwrite(Vec<DroppedFile>),

@@ -11,6 +11,7 @@ pub(crate) mod open;
 pub(crate) mod overwrite;
 pub(crate) mod partition;
 pub(crate) mod preview;
+pub(crate) mod rename;
 pub(crate) mod scenario_file;
 pub(crate) mod search;
 pub(crate) mod share;

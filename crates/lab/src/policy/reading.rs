@@ -129,13 +129,15 @@ pub(crate) fn chaos_value(kind: &str, scenario: &Scenario) -> (String, String) {
     ((f64::from(rate.per_minute_hundredths) / 100.0).to_string(), exact(lasts))
 }
 
-/// Converts a list of letters, or of names with commas between them, to a scenario's list of zones.
+/// Converts a list of letters or names to a scenario's list of zones. Names with spaces need commas between them.
 pub(crate) fn zones(text: &str) -> String {
     let letters = text.split(|letter: char| !letter.is_alphabetic()).filter(|word| !word.is_empty());
     let zones: Vec<&str> = if letters.clone().all(|word| word.len() == 1) {
         letters.collect()
-    } else {
+    } else if text.contains(',') {
         text.split(',').map(str::trim).filter(|name| !name.is_empty()).collect()
+    } else {
+        text.split_whitespace().collect()
     };
     let quote = |zone: &&str| toml_string(&if zone.len() == 1 { zone.to_uppercase() } else { (*zone).to_owned() });
     let quoted: Vec<String> = zones.iter().map(quote).collect();

@@ -144,6 +144,12 @@ impl MenuContext<'_> {
             self.server_actions(server).into_iter().map(|action| self.on_server(id, action)).collect();
         items.extend(self.election_items(id));
         items.push(self.submenu("troubles", "Disk, clock, links…", "There are more faults.", Target::Faults(id)));
+        items.push(self.item(
+            "rename",
+            "Rename…",
+            "Give it a name, such as db-1.",
+            vec![Act::Open(Dialog::Rename(id))],
+        ));
         if self.can_move && self.scene.topology != Topology::Crowd {
             items.push(self.submenu("move", "Move…", "Drag it, or use the arrows.", Target::MoveServer(id)));
         }

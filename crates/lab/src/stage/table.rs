@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::handle::Frame;
 use super::popover::Popover;
 use super::target::Target;
-use crate::act::{Act, Dialog};
+use crate::act::{Act, Dialog, RestartAct};
 use crate::course::locks::Locks;
 use crate::labels::Shared;
 use crate::names;
@@ -45,6 +45,7 @@ pub(crate) fn LabTable(Props { overview, frame, root, selected, locks, act }: &P
     };
     let request = use_callback((act.clone(), go.clone(), *selected), |request, (act, go, selected)| match request {
         Request::Give(command) => act.emit(Act::Apply(command)),
+        Request::Redesign(redesign) => act.emit(Act::Restart(RestartAct::Redesigned(redesign))),
         Request::Explain(text) => act.emit(Act::Notify(text)),
         Request::OpenCopy(server, file) => act.emit(Act::Open(Dialog::Copy(server, file))),
         Request::OpenMenu(server) => go.emit((*selected != Some(server)).then_some(Target::Server(server))),

@@ -113,6 +113,15 @@ impl FreePlay {
         self.show_session(next, Progress { guide, ..Progress::default() });
     }
 
+    /// Continues with the same actions on another design. The guide stays at its step.
+    pub(crate) fn continue_in(&mut self, next: Session) {
+        self.keep_for_undo(StoredRun::Replaced(source::saved(&self.session)));
+        let dropped = self.session.commands().len().saturating_sub(next.commands().len());
+        let mut progress = self.progress.clone();
+        progress.guide.since = progress.guide.since.saturating_sub(dropped);
+        self.show_session(next, progress);
+    }
+
     fn keep_for_undo(&mut self, stored: StoredRun) {
         self.undo.push(self.session.now(), UndoStep::new(&self.session, stored, &self.progress));
         self.redo = RedoStack::default();

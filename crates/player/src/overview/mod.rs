@@ -41,9 +41,7 @@ impl Narrated for Overview {
     fn for_story(run: &Run) -> Self {
         let mut overview = Self::with(run.session(), run.verdicts(), &UndoState::default());
         if !run.scene().detail.zones {
-            for column in &mut overview.table.grid.columns {
-                column.zone = None;
-            }
+            overview.table.grid.hide_zones();
         }
         overview.table.highlight(run.highlights());
         overview.table.results = run.scene().clients.iter().filter_map(ClientResult::from_client).collect();

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_scenario::Scenario;
-use replicarium_table::origin::is_website;
+use replicarium_table::origin::website_guide;
 
 use super::context::Context;
 use super::dialog::{Dialog, Sheet};
@@ -13,6 +13,7 @@ use super::response::{Outcome, Response};
 use super::task::Task;
 use crate::action::Action;
 use crate::free_play::FreePlay;
+use crate::free_play::guide::Topic;
 use crate::free_play::step::{Step, TableStep};
 use crate::source::{self, Source};
 
@@ -107,7 +108,9 @@ pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context:
         }
         RunMessage::Undo => free_play.undo(None)?,
         RunMessage::Redo => free_play.redo()?,
-        RunMessage::Replay if is_website(free_play.session()) => return Ok(Response::Rerun(source::website()?)),
+        RunMessage::Replay if let Some(guide) = website_guide(free_play.session()) => {
+            return Ok(Response::Rerun(source::website(guide)?));
+        }
         RunMessage::Replay => return Ok(Response::Rerun(Source::from_scenario(Arc::new(Scenario::free_play())))),
     }
     Ok(Response::Nothing)
@@ -179,7 +182,10 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
             Ok(Response::Nothing)
         }
         Step::Recap => {
-            let sheet = if free_play.picture().topic.is_of_website() { Sheet::WebsiteRecap } else { Sheet::Recap };
+            let sheet = match free_play.picture().topic {
+                Topic::Website(step) => Sheet::WebsiteRecap(step.guide()),
+                _ => Sheet::Recap,
+            };
             free_play.skip_guide();
             Ok(Response::Show(Dialog::Sheet(sheet)))
         }

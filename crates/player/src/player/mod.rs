@@ -425,7 +425,7 @@ impl Player {
             Sheet::Replace(_) => Ok(Response::Start(Task::ReplaceBackup)),
             Sheet::Overwrite(uploads) => self.overwrite(uploads),
             Sheet::Leave { message, .. } => self.handle(*message),
-            Sheet::Steps(_) | Sheet::Recap | Sheet::WebsiteRecap => Ok(Response::Nothing),
+            Sheet::Steps(_) | Sheet::Recap | Sheet::WebsiteRecap(_) => Ok(Response::Nothing),
         }
     }
 

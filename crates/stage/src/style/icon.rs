@@ -9,11 +9,13 @@ pub enum Icon {
     Archive,
     ArrowLeft,
     ArrowRight,
+    Building2,
     Ellipsis,
     EllipsisVertical,
     FileText,
     FileX,
     Globe,
+    HeartPulse,
     Laptop,
     Minus,
     Pause,
@@ -25,11 +27,13 @@ pub enum Icon {
     Share,
     SkipBack,
     SkipForward,
+    Split,
     TriangleAlert,
     Undo,
     Upload,
     Users,
     X,
+    ZapOff,
 }
 
 impl Icon {
@@ -45,6 +49,9 @@ impl Icon {
             }
             Self::ArrowLeft => "m12 19-7-7 7-7M19 12H5",
             Self::ArrowRight => "M5 12h14M0 0m12 5 7 7-7 7",
+            Self::Building2 => {
+                "M10 12h4M10 8h4M14 21v-3a2 2 0 0 0-4 0v3M6 10H4a2 2 0 0 0-2 2v7a2 2 0 0 0 2 2h16a2 2 0 0 0 2-2V9a2 2 0 0 0-2-2h-2M6 21V5a2 2 0 0 1 2-2h8a2 2 0 0 1 2 2v16"
+            }
             Self::Ellipsis => {
                 "M11 12a1 1 0 1 0 2 0a1 1 0 1 0 -2 0M18 12a1 1 0 1 0 2 0a1 1 0 1 0 -2 0M4 12a1 1 0 1 0 2 0a1 1 0 1 0 -2 0"
             }
@@ -59,6 +66,9 @@ impl Icon {
             }
             Self::Globe => {
                 "M2 12a10 10 0 1 0 20 0a10 10 0 1 0 -20 0M12 2a14.5 14.5 0 0 0 0 20 14.5 14.5 0 0 0 0-20M2 12h20"
+            }
+            Self::HeartPulse => {
+                "M2 9.5a5.5 5.5 0 0 1 9.591-3.676.56.56 0 0 0 .818 0A5.49 5.49 0 0 1 22 9.5c0 2.29-1.5 4-3 5.5l-5.492 5.313a2 2 0 0 1-3 .019L5 15c-1.5-1.5-3-3.2-3-5.5M3.22 13H9.5l.5-1 2 4.5 2-7 1.5 3.5h5.27"
             }
             Self::Laptop => {
                 "M18 5a2 2 0 0 1 2 2v8.526a2 2 0 0 0 .212.897l1.068 2.127a1 1 0 0 1-.9 1.45H3.62a1 1 0 0 1-.9-1.45l1.068-2.127A2 2 0 0 0 4 15.526V7a2 2 0 0 1 2-2zM20.054 15.987H3.946"
@@ -83,6 +93,7 @@ impl Icon {
             Self::SkipForward => {
                 "M21 4v16M6.029 4.285A2 2 0 0 0 3 6v12a2 2 0 0 0 3.029 1.715l9.997-5.998a2 2 0 0 0 .003-3.432z"
             }
+            Self::Split => "M16 3h5v5M8 3H3v5M12 22v-8.3a4 4 0 0 0-1.172-2.872L3 3M0 0m15 9 6-6",
             Self::TriangleAlert => {
                 "m21.73 18-8-14a2 2 0 0 0-3.48 0l-8 14A2 2 0 0 0 4 21h16a2 2 0 0 0 1.73-3M12 9v4M12 17h.01"
             }
@@ -92,6 +103,9 @@ impl Icon {
                 "M16 21v-2a4 4 0 0 0-4-4H6a4 4 0 0 0-4 4v2M16 3.128a4 4 0 0 1 0 7.744M22 21v-2a4 4 0 0 0-3-3.87M5 7a4 4 0 1 0 8 0a4 4 0 1 0 -8 0"
             }
             Self::X => "M18 6 6 18M0 0m6 6 12 12",
+            Self::ZapOff => {
+                "M10.768 5.111 13.44 2.44a1.5 1.5 0 0 1 2.474 1.561l-1.633 4.625M0 0m18.889 13.232.672-.672A1.5 1.5 0 0 0 18.5 10h-2.844M0 0m2 2 20 20M0 0m7.94 7.94-3.5 3.499A1.5 1.5 0 0 0 5.5 14h4.002a.5.5 0 0 1 .471.666L8.086 20a1.5 1.5 0 0 0 2.475 1.56l5.5-5.5"
+            }
         }
     }
 }

@@ -3,6 +3,7 @@
 //! [`remedy`] says how to repair a cluster, for every view. Each view adds what to try with its own controls.
 
 pub mod next;
+mod parts;
 pub mod remedy;
 pub mod service;
 mod situation;
@@ -13,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::situation::Situation;
 use crate::claim::TableClaim;
+use crate::redesign::Redesign;
 
 /// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,6 +28,7 @@ pub enum Step {
     Give(Command),
     /// Commands that help only together, as one action.
     GiveAll(Vec<Command>),
+    Redesign(Redesign),
     Rescue(Rescue),
     /// Leaves a replay.
     BackToNow,

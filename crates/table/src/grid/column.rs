@@ -32,7 +32,7 @@ pub struct Column {
     pub has_queue: bool,
     /// None if its role follows from the rows.
     pub role: Option<ServerRole>,
-    /// None if the table shows no zones.
+    /// None if the table shows no zones, or shows them as floors.
     pub zone: Option<ZoneId>,
     /// Whether a story's step is about this server.
     pub is_highlighted: bool,

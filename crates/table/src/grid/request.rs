@@ -8,6 +8,8 @@ use super::column::{Column, ServerState};
 use super::row::{Cell, CellState, FileRow};
 use super::server_action::ServerAction;
 use super::write_rules::WriteRules;
+use super::zone::Zone;
+use crate::redesign::Redesign;
 
 pub const ADD_SERVER: Command = Command::AddServer { zone: None };
 
@@ -22,6 +24,8 @@ pub enum Request {
     OpenCopy(ServerId, FileId),
     /// Opens a server's menu.
     OpenMenu(ServerId),
+    /// Repeats the run with another design.
+    Redesign(Redesign),
 }
 
 impl From<Result<Command, String>> for Request {
@@ -98,6 +102,7 @@ impl Grid {
         requests.extend(self.services.iter().flat_map(|service| service.requests(self)));
         let of_rules = self.write_rules.iter().flat_map(WriteRules::commands);
         requests.extend(self.new_website().into_iter().chain(of_rules).map(Request::Give));
+        requests.extend(self.zones.iter().flat_map(Zone::commands).chain(self.new_zone()).map(Request::Give));
         for row in self.shown_rows() {
             requests.extend(row.request_of_name());
             requests.extend([row.fewer(), row.more()].map(Request::from));
@@ -110,6 +115,8 @@ impl Grid {
     pub fn offers(&self, request: &Request) -> bool {
         match request {
             Request::OpenCopy(server, _) => self.column(*server).is_some(),
+            // It is checked against the present run when it is applied.
+            Request::Redesign(_) => true,
             _ => self.requests().contains(request),
         }
     }

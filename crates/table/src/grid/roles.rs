@@ -58,6 +58,7 @@ impl Grid {
     pub fn role(&self, column: &Column) -> &'static str {
         match column.state {
             ServerState::Killed => "killed",
+            ServerState::Crashed if self.outage_of(column.id).is_some() => "no power",
             ServerState::Crashed => "crashed",
             ServerState::Paused => "paused",
             ServerState::CutOff => "cut off",

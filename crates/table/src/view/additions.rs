@@ -9,6 +9,11 @@ use crate::grid::request::{ADD_SERVER, Request};
 
 pub(super) fn columns(table: &Table, controls: Controls<'_>) -> Option<Html> {
     let add = controls.request?.reform(|_| Request::Give(ADD_SERVER));
+    let zone = table.grid.new_zone().zip(controls.request).map(|(command, request)| {
+        let lock = controls.lock(&command);
+        let onclick = request.reform(move |_| Request::Give(command.clone()));
+        html! { <button type="button" class="add-zone" aria-disabled={lock} data-testid="add-zone" {onclick}>{ Icon::Building2.draw() }{ "Add a zone" }</button> }
+    });
     let backup = controls.backup.filter(|_| controls.adds_backup && table.grid.backup_place.is_none());
     Some(html! {
         <div class="table-extension">
@@ -16,6 +21,7 @@ pub(super) fn columns(table: &Table, controls: Controls<'_>) -> Option<Html> {
                 <button type="button" class="table-add" aria-disabled={controls.lock(&ADD_SERVER)} data-testid="add" onclick={add}>
                     { Icon::Plus.draw() }{ "Add a server" }
                 </button>
+                <>{ zone }</>
                 if let Some(backup) = backup {
                     <button type="button" class="back-up" data-testid="back-up" onclick={backup.reform(|_| BackupRequest::Snapshot)}>
                         { Icon::Archive.draw() }{ "Back up" }

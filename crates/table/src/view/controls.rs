@@ -24,12 +24,14 @@ pub struct OfferedButton {
     pub onclick: Callback<MouseEvent>,
 }
 
-/// What draws services. The front page downloads it on demand.
+/// What draws services and zones. The front page downloads it on demand.
 #[derive(Clone, Copy)]
 pub struct ServiceViews {
     pub(super) rows: fn(&Table, Controls<'_>) -> Html,
     pub(super) visitors: fn(&Table, Controls<'_>) -> Option<Html>,
-    pub(super) settings: fn(&Table, &Callback<Request>) -> Html,
+    pub(super) floors: fn(&Table) -> Html,
+    pub(super) zone_bars: fn(&Table, Controls<'_>) -> Html,
+    pub(super) popovers: fn(&Table, Controls<'_>) -> Html,
 }
 
 /// A guide shows only the controls that its step needs.
@@ -56,6 +58,8 @@ pub struct Controls<'a> {
     pub write: Option<&'a Callback<MouseEvent>>,
     pub adds_backup: bool,
     pub adds_website: bool,
+    /// Whether the host can repeat the run with another design.
+    pub redesigns: bool,
     pub scope: ControlScope,
 }
 

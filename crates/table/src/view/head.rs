@@ -10,10 +10,12 @@ use crate::grid::column::{Column, ServerState};
 use crate::grid::request::{MainButton, Request};
 use crate::transfer::Place;
 
-pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Html {
+/// The head stays in sight while the rows scroll, so it has its own piece of the `floors`.
+pub(super) fn draw(table: &Table, controls: Controls<'_>, floors: Option<Html>) -> Html {
     let servers = table.grid.columns.iter().map(|column| server(table, column, controls));
     html! {
         <div class="table-head" role="row">
+            <>{ floors }</>
             <div class="table-corner">
                 <span class="unseen" role="columnheader">{ "File" }</span>
                 if table.grid.is_adjustable() { <small class="table-wanted" role="columnheader">{ if table.grid.services.is_empty() { "copies wanted" } else { "wanted" } }</small> }
@@ -50,6 +52,7 @@ fn column_class(table: &Table, column: &Column) -> Option<&'static str> {
     match column.state {
         _ if is_tried(table, column) => Some("is-tried"),
         ServerState::Killed => Some("is-killed"),
+        ServerState::Crashed if table.grid.outage_of(column.id).is_some() => Some("is-crashed is-off"),
         ServerState::Crashed => Some("is-crashed"),
         ServerState::Paused => Some("is-paused"),
         ServerState::CutOff => Some("is-away"),
@@ -66,7 +69,16 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let server = column.id;
     let name = grid.names.label(server);
     let role = grid.role(column);
-    let status = if matches!(column.state, ServerState::Running | ServerState::CutOff) { "up" } else { role };
+    let status = match column.state {
+        ServerState::Running | ServerState::CutOff => "up",
+        ServerState::Crashed => "crashed",
+        ServerState::Killed | ServerState::Paused => role,
+    };
+    let light = match column.state {
+        ServerState::Killed => Icon::X.draw(),
+        _ if grid.outage_of(server).is_some() => Icon::ZapOff.draw(),
+        _ => html! { <i class="table-light" /> },
+    };
     let shown_role = tried_fault(table, column).unwrap_or(role);
     let has_badge = column.is_running() && grid.is_primary(server) && !is_tried(table, column);
     let awaits_badge = table.transfers.iter().any(|one| one.is_badge() && one.to == Place::Server(server));
@@ -79,15 +91,16 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
         column.is_narrow.then_some("is-narrow")
     );
     // A screen reader repeats the header for each cell, so it leaves out the buttons.
-    let zone = column.zone.map_or_default(|zone| format!(", {zone}"));
+    let zone = column.zone.or(grid.zone_of(server).map(|zone| zone.id));
+    let zone = zone.map_or_default(|zone| format!(", {}", grid.names.label(zone)));
     let label = format!("{name} {shown_role}{zone}");
     html! {
         <div key={server.0} class={classes!("table-place", "is-server", column.is_highlighted.then_some("is-highlighted"))} role="columnheader" aria-label={label} tabindex={button.is_none().then_some("-1")}>
             <div {class} data-testid={format!("server-{server}")} data-status={status} data-role={role}>
-                if column.state == ServerState::Killed { { Icon::X.draw() } } else { <i class="table-light" /> }
+                { light }
                 <b translate="no">{ name.clone() }</b>
                 <small class={role_class}>{ shown_role }</small>
-                if let Some(zone) = column.zone { <small class="table-zone">{ zone.to_string() }</small> }
+                if let Some(zone) = column.zone { <small class="table-zone">{ grid.names.label(zone) }</small> }
                 { button.unwrap_or_else(|| html! { <span class="table-kill" /> }) }
                 if let Some(request) = controls.request {
                     <button type="button" tabindex="-1" class="table-more is-quiet" aria-label={format!("More for {name}")} aria-haspopup="dialog"
@@ -123,7 +136,7 @@ fn backup_class(table: &Table) -> Classes {
 
 fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Option<Html> {
     let place = match table.grid.backup_place? {
-        BackupPlace::Zone(zone) => Some(zone.to_string()),
+        BackupPlace::Zone(zone) => Some(table.grid.names.label(zone)),
         BackupPlace::Server(server) => Some(format!("on {}", table.grid.names.label(server))),
         BackupPlace::OffSite => None,
     };

@@ -17,6 +17,7 @@ mod label;
 mod lanes;
 pub mod media;
 pub mod menu;
+pub mod name_form;
 mod notes;
 pub mod overview;
 mod results;
@@ -28,6 +29,7 @@ mod trials;
 pub mod verbatim;
 mod visitors;
 mod wires;
+mod zones;
 
 use replicarium_engine::world::Command;
 use yew::prelude::*;
@@ -51,6 +53,7 @@ pub const STYLES: &str = concat!(
     include_str!("notes.css"),
     include_str!("services.css"),
     include_str!("phone.css"),
+    include_str!("zones.css"),
     include_str!("menu.css"),
 );
 
@@ -61,8 +64,18 @@ const MEANT: &str = "is-meant";
 /// The type of the data in a drag of a copy.
 pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
 
-pub const SERVICE_VIEWS: ServiceViews =
-    ServiceViews { rows: service_row::rows, visitors: visitors::draw, settings: service_row::all_settings };
+pub const SERVICE_VIEWS: ServiceViews = ServiceViews {
+    rows: service_row::rows,
+    visitors: visitors::draw,
+    floors: zones::floors,
+    zone_bars: zones::bars,
+    popovers,
+};
+
+fn popovers(table: &Table, controls: Controls<'_>) -> Html {
+    let Some(request) = controls.request else { return Html::default() };
+    html! { <><>{ service_row::all_settings(table, request) }</><>{ zones::menus(table, controls, request) }</></> }
+}
 
 pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     let grid = &table.grid;
@@ -87,10 +100,13 @@ pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     });
     let visitors = controls.services.and_then(|views| (views.visitors)(table, of_servers));
     let has_visitors = visitors.is_some();
+    let zones = controls.services.filter(|_| !grid.zones.is_empty());
+    let floors = || zones.map(|views| (views.floors)(table));
     let class = classes!(
         "table",
         (!has_count).then_some("fixed-copies"),
         (controls.scope != ControlScope::All).then_some("has-plain-servers"),
+        zones.map(|_| "has-zones"),
         table.evidence.is_some().then_some("has-evidence"),
         table.is_client_highlighted.then_some("highlights-client")
     );
@@ -104,10 +120,12 @@ pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
                     </div>
                     <div class="table-main">
                         <div class="table-grid" role="grid" aria-label="Files on servers">
-                            { head::draw(table, of_servers) }
+                            { head::draw(table, of_servers, floors()) }
                             <div class="table-body">
+                                <>{ floors() }</>
                                 { head::frames(table) }
                                 <div class="table-rows"><>{ controls.services.map(|views| (views.rows)(table, of_rows)) }</><>{ for rows }</></div>
+                                <>{ zones.map(|views| (views.zone_bars)(table, of_servers)) }</>
                                 { notes::draw(table) }
                             </div>
                         </div>
@@ -119,7 +137,7 @@ pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
             </FocusGrid>
             <p class="unseen" data-testid="above-table">{ results::in_words(table) }</p>
             <>{ controls.request.map(|_| foot(table)) }</>
-            <>{ controls.services.zip(controls.request).map(|(views, request)| (views.settings)(table, request)) }</>
+            <>{ controls.services.map(|views| (views.popovers)(table, controls)) }</>
         </>
     }
 }

@@ -10,6 +10,7 @@ use super::verbatim::verbatim;
 use crate::advice::{Rescue, Step};
 use crate::backup_task::BackupTask;
 use crate::grid::request::Request;
+use crate::redesign::Redesign;
 use crate::{Overview, view};
 
 /// What the button beside the advice asks for.
@@ -19,6 +20,8 @@ pub enum Offered {
     Give(Command),
     /// Applies commands as one action.
     GiveAll(Vec<Command>),
+    /// Repeats the run with another design.
+    Redesign(Redesign),
     /// Makes or restores a backup.
     Backup(BackupTask),
     /// Undoes the kill that has lost a file.
@@ -46,6 +49,7 @@ pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
     let follow = Callback::from(move |step| match step {
         Step::Give(command) => follow.emit(Offered::Give(command)),
         Step::GiveAll(commands) => follow.emit(Offered::GiveAll(commands)),
+        Step::Redesign(redesign) => follow.emit(Offered::Redesign(redesign)),
         Step::BackUp => follow.emit(Offered::Backup(BackupTask::BackUp)),
         Step::Restore(file) => follow.emit(Offered::Backup(BackupTask::Restore(Some(file)))),
         Step::Rescue(rescue) => follow.emit(Offered::Rescue(rescue)),
@@ -57,6 +61,7 @@ pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
         is_locked: Some(&handlers.is_locked),
         services: Some(view::SERVICE_VIEWS),
         adds_website: true,
+        redesigns: true,
         ..view::Controls::default()
     };
     let advice = &overview.table.advice;

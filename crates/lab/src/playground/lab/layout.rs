@@ -215,6 +215,7 @@ impl Lab {
             Dialog::Help => dialogs::help::draw(Some(&view), &act),
             Dialog::Partition => html! { <PartitionDialog key="partition" {view} {act} /> },
             Dialog::History(source) => html! { <HistoryDialog key="history" source={source.clone()} {act} /> },
+            Dialog::Rename(server) => dialogs::rename::draw(*server, session, &act),
             Dialog::Backup(question) => dialogs::backup::draw(question, &act),
             Dialog::Overwrite(files) => dialogs::overwrite::draw(files, &act),
             Dialog::Why => self.analyses.view_why(&act),

@@ -82,6 +82,7 @@ impl ClusterView {
         let act = match offered {
             Offered::Give(command) => Act::Apply(command),
             Offered::GiveAll(commands) => Act::ApplyAll(commands, "add capacity".to_owned()),
+            Offered::Redesign(redesign) => Act::Restart(crate::act::RestartAct::Redesigned(redesign)),
             Offered::Backup(task) => Act::Backup(task),
             Offered::Rescue(rescue) => {
                 self.undo.rescue = Some(rescue);

@@ -4,6 +4,7 @@ mod all_clear;
 mod attack;
 mod browser;
 mod controls;
+mod data_centre;
 mod frames;
 mod guide;
 mod judge;

@@ -1,6 +1,8 @@
 //! Draws the open dialog. The content of most is downloaded on demand.
 
 use replicarium_engine::text::visible;
+use replicarium_table::grid::request::Request;
+use replicarium_table::redesign::Redesign;
 use replicarium_table::view;
 use yew::prelude::*;
 
@@ -63,8 +65,7 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
             frame("new-file", "Write a file".to_owned(), content)
         }
         Dialog::Copy(server, file) => {
-            let place =
-                mode.story().map_or_else(|| server.to_string(), |story| story.run().scene().names.label(*server));
+            let place = mode.session()?.names().label(*server);
             let title = format!("{} on {place}", visible(mode.session()?.file_name(*file)));
             frame("copy", title, form(Some((*server, *file))))
         }
@@ -72,14 +73,12 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
             let grid = &mode.table()?.grid;
             let column = grid.column(*server)?;
             let title = format!("{} ({})", grid.names.label(*server), grid.role(column));
-            frame(
-                "menu",
-                title,
-                view::menu::draw(
-                    column,
-                    &screen.callback(|command| Message::Run(RunMessage::Act(Action::Give(command)))),
-                ),
-            )
+            let give = screen.callback(|command| Message::Run(RunMessage::Act(Action::Give(command))));
+            let server = *server;
+            let rename =
+                screen.callback(move |name| Message::Request(Request::Redesign(Redesign::NameServer(server, name))));
+            let name = mode.free_play().map(|_| view::name_form::draw(&grid.names.label(server), rename));
+            frame("menu", title, html! { <>{ view::menu::draw(column, &give) }<>{ name }</></> })
         }
         Dialog::Why(file) => {
             frame("why", "Why it is lost".to_owned(), analysis(&|part| (part.why)(screen, file.clone())))

@@ -84,6 +84,7 @@ impl Screen<'_> {
                 services: self.services,
                 adds_backup: is_free_play,
                 adds_website: is_free_play,
+                redesigns: is_free_play,
                 scope: guided.map_or(view::ControlScope::All, |free_play| free_play.picture().controls),
                 ..view::Controls::default()
             },

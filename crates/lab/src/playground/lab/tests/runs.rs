@@ -85,10 +85,29 @@ fn a_rerun_closes_the_editor_and_replays_the_commands() {
     lab.kill(2);
     lab.send(Act::Policy(PolicyAct::Open));
     lab.send(Act::Policy(PolicyAct::Again(vec![("protocol.acks".to_owned(), "1".to_owned())])));
-    lab.expect_toast("Restarted the run with “Acks required” set to 1 and the same seed. Your action");
+    lab.expect_toast(
+        "Restarted the run with “Acks required” set to 1 and the same seed. It resumes just before your last fault.",
+    );
+    assert_eq!(
+        lab.clock(),
+        lab.runs.session().commands()[0].at.since(lab.runs.session().start() + Span::from_millis(50))
+    );
+    assert!(lab.clock() > Span::ZERO);
     assert!(!lab.policy.is_editor_open());
     assert!(lab.is_animating());
     assert_eq!(lab.runs.session().commands().len(), 1);
+}
+
+#[test]
+fn the_settings_take_names_of_zones_with_spaces_or_commas_between_them() {
+    for (text, first) in [("Virginia Virginia Oregon", "Virginia"), ("East Coast, East Coast, Oregon", "East Coast")] {
+        let mut lab = lab();
+        let zones = crate::policy::reading::zones(text);
+        lab.send(Act::Policy(PolicyAct::Again(vec![("cluster.zones".to_owned(), zones)])));
+        let grid = replicarium_table::grid::Grid::now(lab.runs.session());
+        let floors: Vec<_> = grid.zones.iter().map(|zone| (grid.names.label(zone.id), zone.servers.len())).collect();
+        assert_eq!(floors, [(first.to_owned(), 2), ("Oregon".to_owned(), 1)]);
+    }
 }
 
 #[test]
