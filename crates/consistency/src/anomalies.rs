@@ -56,6 +56,7 @@ pub(crate) fn find(history: &History, problem: &Problem) -> Vec<Anomaly> {
     let mut by_end: Vec<usize> = (0..actions.len()).collect();
     by_end.sort_by_key(|&index| actions[index].end);
     let mut ended = 0;
+    let mut went_back = vec![false; actions.len()];
     for (index, action) in actions.iter().enumerate() {
         let Effect::Read(state) = action.effect else { continue };
         // The read itself ends after its start, so this stays within `by_end`.
@@ -87,9 +88,12 @@ pub(crate) fn find(history: &History, problem: &Problem) -> Vec<Anomaly> {
             finder.contradiction(AnomalyKind::ReadYourWrites, index, &[write]);
         }
         if let Some((_, read)) = session.newest_read.filter(|&(start, _)| start > sources.last_end) {
+            went_back[index] = true;
             finder.contradiction(AnomalyKind::MonotonicReads, index, &[read]);
         } else if let Some(reads) = repeated[index]
             && sources.count == 1
+            // Otherwise the read in between was the wrong one.
+            && !went_back[reads[0]]
         {
             finder.contradiction(AnomalyKind::MonotonicReads, index, &reads);
         }

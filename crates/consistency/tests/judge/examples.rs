@@ -80,6 +80,15 @@ fn a_dirty_read_is_a_rolled_back_read() {
 }
 
 #[test]
+fn the_return_to_the_newest_value_is_no_second_anomaly() {
+    let reads = [("v2", 20), ("v1", 30), ("v2", 40)].map(|(value, at)| read("C2", value, at));
+    let report = check(&history(&[&[write("v2", 10, Outcome::ok(15))][..], &reads].concat()));
+    let went_back = report.anomalies().filter(|anomaly| anomaly.kind == AnomalyKind::MonotonicReads);
+    let sentences: Vec<&str> = went_back.map(|anomaly| anomaly.sentence.as_str()).collect();
+    assert_eq!(sentences, ["C2 read v1 after it had already read v2."]);
+}
+
+#[test]
 fn a_missing_value_violates_the_session_guarantees_of_a_client_that_knew_it() {
     for (client, expected) in
         [("C1", [Answer::No, Answer::Yes]), ("C2", [Answer::Yes, Answer::No]), ("C3", [Answer::Yes, Answer::Yes])]

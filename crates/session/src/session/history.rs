@@ -6,7 +6,7 @@ use replicarium_consistency::{
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::{Epoch, Version};
 use replicarium_engine::sim::{EventId, FileId, NodeId, OperationId};
-use replicarium_engine::world::{Event, EventKind, OperationKind, World};
+use replicarium_engine::world::{Event, EventKind, OperationKind, Recovery, World};
 
 use super::values::Values;
 use crate::session::Session;
@@ -41,6 +41,11 @@ impl Session {
         recorder.finish(self, &|client| client.to_string())
     }
 
+    /// The instance's read that has answered a call.
+    pub(crate) fn read_for_call(&self, call: OperationId) -> Option<OperationId> {
+        self.observer.call_reads.read(call)
+    }
+
     /// Judges the history up to now.
     #[must_use]
     pub fn consistency(&self) -> JudgedHistory {
@@ -66,6 +71,18 @@ impl Started {
     /// A client sees an instance's read only as the answer to its call.
     fn is_client_access(&self) -> bool {
         matches!(self.client, NodeId::Client(_)) && (self.kind != OperationKind::Call || self.read.is_some())
+    }
+
+    /// Whether a restore has returned to a state after this write. That state may get a lower version number.
+    fn is_restored(&self, session: &Session) -> bool {
+        let Some((acknowledged, End::Done)) = self.end else { return false };
+        let includes_it = |recovery: &Recovery| {
+            recovery.finished.is_some()
+                && recovery.file.as_deref().is_none_or(|file| file == session.file_name(self.file))
+                && acknowledged.time <= recovery.point.as_micros()
+        };
+        session.recoveries().iter().any(includes_it)
+            && session.lost_writes(self.file).iter().all(|lost| lost.operation != self.id)
     }
 }
 
@@ -155,7 +172,7 @@ impl HistoryRecorder {
             }
             EventKind::OperationServed { operation, .. }
             | EventKind::OperationRefused { operation, kind: OperationKind::Call, .. } => {
-                if let Some(read) = session.observer.call_reads.read(operation) {
+                if let Some(read) = session.read_for_call(operation) {
                     self.end_call(operation, read, at());
                 }
                 return;
@@ -275,7 +292,8 @@ impl HistoryRecorder {
                 continue;
             }
             let operation = Operation::new(name(started.client), key, call, started.at, outcome);
-            let is_rolled_back = fate.is_some_and(|(_, is_rolled_back)| is_rolled_back);
+            let is_rolled_back =
+                fate.is_some_and(|(_, is_rolled_back)| is_rolled_back) && !started.is_restored(session);
             let pushed = history.push(operation.with_reference(started.event.0).with_rolled_back(is_rolled_back));
             debug_assert!(pushed.is_ok(), "an operation ends after it starts, and as its kind allows");
         }
