@@ -52,8 +52,10 @@ const ERRORS: [ClientError; 5] = [
     },
 ];
 
-/// How a line begins in the output of `INFO replication`, `SHOW REPLICA STATUS` and `pg_stat_replication`.
-const OTHER_STATUSES: [&str; 4] = ["connected_slaves:", "Slave_IO_Running:", "Replica_IO_Running:", "sync_state  "];
+/// How a line begins in the output of `INFO replication`, `SHOW REPLICA STATUS`, `pg_stat_replication` and
+/// `patronictl list`.
+const OTHER_STATUSES: [&str; 5] =
+    ["connected_slaves:", "Slave_IO_Running:", "Replica_IO_Running:", "sync_state  ", "+ Cluster: "];
 const NO_SETTINGS: &str =
     "this shows the state of replication, but not the settings that decide what is lost; give the configuration file";
 
