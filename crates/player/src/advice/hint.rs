@@ -23,7 +23,7 @@ pub struct Hint {
 #[must_use]
 pub fn hint(session: &Session, view: &View, verdicts: &Verdicts) -> Hint {
     let state = match outage(session, view) {
-        Some(outage) => format!("{outage} {}", service_troubles(session, view, verdicts).text()).trim_end().to_owned(),
+        Some(outage) => format!("{outage} {}", service_troubles(session, verdicts).text()).trim_end().to_owned(),
         None => caption(&Beat::Summary, session, view, verdicts).text(),
     };
     let urgent = remedy::service_recommendation(verdicts).or_else(|| remedy::most_urgent(session, view));

@@ -10,7 +10,7 @@ use replicarium_stage::scene::short_text;
 use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::beat::Request;
-use super::words::{client_subject, short_name, with_client_names};
+use super::words::{client_subject, in_plain_words, short_name, the_client};
 
 /// What a read found, and the newest version that had been acknowledged when it began.
 #[derive(Clone, Copy)]
@@ -29,13 +29,14 @@ fn received(read: OperationId, view: &View) -> Option<String> {
 
 pub(super) fn read(
     caption: &mut Caption,
+    session: &Session,
     view: &View,
-    subject: (&str, &str),
     request: Request,
     versions: Versions,
     corrupt: bool,
 ) {
-    let (client, file) = subject;
+    let client = client_subject(request.client, session, view);
+    let file = short_name(session.file_name(request.file));
     let read = request.operation;
     let Versions { found, acknowledged } = versions;
     let version = caption.claim(StoryClaim::Found { read, version: found });
@@ -49,7 +50,8 @@ pub(super) fn read(
         None => format!("{client} finds no {file}."),
     });
     if corrupt {
-        caption.sentence(Tone::Bad, "The data is corrupt").then(", and nothing warns the client.");
+        caption.sentence(Tone::Bad, "The data is corrupt");
+        caption.then(&format!(", and nothing warns {}.", the_client(session, view)));
     } else if found < acknowledged
         && let Some(version) = acknowledged
     {
@@ -82,12 +84,12 @@ pub(super) fn failure(
     if refusal.is_some() {
         caption.sentence(Tone::Bad, &format!("The {operation} fails{end}"));
     } else {
-        let client = client_subject(request.client, view);
+        let client = client_subject(request.client, session, view);
         caption.say(&format!("{client} can't know whether its {operation} succeeded{end}"));
     }
     if let Some(why) = why {
         caption.claims.extend(why.claims().map(|claim| StoryClaim::Failure(request.operation, claim.clone())));
-        caption.then(&with_client_names(&format!(" {}.", why.in_the_past()), view));
+        caption.then(&in_plain_words(&session.named(format!(" {}.", why.in_the_past())), view));
     } else if let Some(refusal) = refusal {
         caption.say(&refusal_sentence(refusal));
     }

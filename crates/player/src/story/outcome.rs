@@ -13,7 +13,7 @@ use super::beat::{Beat, Request};
 use super::commands::is_operation;
 use super::sentences::named;
 use super::survival::losses;
-use super::words::{client_subject, list, short_name};
+use super::words::{list, short_name};
 use super::write_names::{WriteNames, quoted};
 
 /// The outcome of the last command so far. `None` if it had none but the state of the copies.
@@ -52,12 +52,11 @@ pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
             writes.add(file, version, operation, false);
         }
     }
-    Some(writes.name(named(caption, session, view), &Beat::Summary, None, session))
+    Some(writes.name(named(caption, session), &Beat::Summary, None, session))
 }
 
 fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session: &Session, view: &View) {
     let request = Request { operation: own.id, client: NodeId::Client(own.client), kind: own.kind, file: own.file };
-    let client = client_subject(request.client, view);
     let file = short_name(&own.name);
     let what = match own.kind {
         OperationKind::Write => format!("write of {file}"),
@@ -78,7 +77,7 @@ fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session
             EventKind::OperationFound { operation, version, corrupt, .. } if operation == own.id => {
                 let missed = session.missed_by(operation);
                 let versions = answers::Versions { found: version, acknowledged: missed };
-                answers::read(caption, view, (&client, &file), request, versions, corrupt);
+                answers::read(caption, session, view, request, versions, corrupt);
             }
             EventKind::OperationServed { operation, .. } if operation == own.id => {
                 caption.say("The call was answered.");

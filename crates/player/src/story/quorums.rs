@@ -9,7 +9,7 @@ use replicarium_table::caption::{Caption, StoryClaim, Tone};
 use super::answers::Versions;
 use super::beat::{Beat, Gathered, Request};
 use super::survival::losses;
-use super::words::{client_subject, list, short_name};
+use super::words::{client_subject, list, short_name, the_client};
 use crate::settings;
 
 /// The number of replicas, and the sizes of the write and read quorums.
@@ -57,7 +57,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
                 OperationKind::Delete => ("deletes", format!("{w} of the {n} replicas to store a tombstone")),
                 _ => ("writes", format!("{w} of the {n} replicas to store it (W = {w})")),
             };
-            let client = client_subject(client, view);
+            let client = client_subject(client, session, view);
             caption.say(&format!("{client} {verb} {}. The server that it asks waits for {wait}.", name(file)));
         }
         Beat::Stored { server, file, version, ref servers } => {
@@ -68,7 +68,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             caption.say(&format!("so {server} confirms the write."));
         }
         Beat::Read { request, found, acknowledged, is_corrupt: false, gathered: Some(ref gathered) } => {
-            let client = client_subject(request.client, view);
+            let client = client_subject(request.client, session, view);
             let read = request.operation;
             let row = view.ledger.rows.iter().find(|row| row.file == request.file);
             if gathered.siblings.len() > 1 {
@@ -76,7 +76,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
                 let versions = list(&gathered.siblings, 3, "versions");
                 caption.say(&format!("{client} reads {} and gets", name(request.file)));
                 caption.sentence(Tone::Strong, &format!("{count} siblings:")).then(&format!(" {versions}."));
-                caption.say("They were concurrent, so the client must merge them.");
+                caption.say(&format!("They were concurrent, so {} must merge them.", the_client(session, view)));
             } else if row.is_some_and(|row| row.verdict == Verdict::LostAcknowledged) {
                 let got = caption.claim(StoryClaim::Found { read, version: found });
                 caption.say(&format!("{client} reads {} and gets {got}.", name(request.file)));
@@ -86,6 +86,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
                 quorum_sets(caption, request, gathered, (w, r));
                 overlap(
                     caption,
+                    &the_client(session, view),
                     request,
                     gathered,
                     Versions { found, acknowledged },
@@ -109,12 +110,19 @@ fn quorum_sets(caption: &mut Caption, request: Request, gathered: &Gathered, (w,
     caption.say(&format!("The read asks {servers} (R = {r})."));
 }
 
-fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, versions: Versions, is_deleted: bool) {
+fn overlap(
+    caption: &mut Caption,
+    client: &str,
+    request: Request,
+    gathered: &Gathered,
+    versions: Versions,
+    is_deleted: bool,
+) {
     let read = request.operation;
     let Versions { found, acknowledged } = versions;
     let got = caption.claim(StoryClaim::Found { read, version: found });
     let Some(written) = gathered.written.filter(|written| found <= Some(*written)) else {
-        caption.say(&format!("The client gets {got}."));
+        caption.say(&format!("The read returns {got}."));
         return;
     };
     let shared = caption.claim(StoryClaim::Overlap(gathered.sets.overlap()));
@@ -124,28 +132,28 @@ fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, version
     match (is_latest, shared.is_empty(), missed) {
         (true, false, _) => {
             caption.sentence(Tone::Good, &format!("They overlap in {shared},"));
-            caption.then(&format!(" so the client gets {got}."));
+            caption.then(&format!(" so {client} gets {got}."));
         }
         (true, true, _) => {
             let spread = if found.is_some() { "but the write has spread since, so" } else { "and" };
-            caption.sentence(Tone::Strong, "They don't overlap,").then(&format!(" {spread} the client gets {got}."));
+            caption.sentence(Tone::Strong, "They don't overlap,").then(&format!(" {spread} {client} gets {got}."));
         }
         (false, is_disjoint, Some(version)) => {
             caption.claim(StoryClaim::Missed { read, version });
             if is_disjoint {
                 let got = if found.is_some() { format!("the stale {got}") } else { got };
-                caption.sentence(Tone::Bad, "They don't overlap,").then(&format!(" so the client gets {got}."));
+                caption.sentence(Tone::Bad, "They don't overlap,").then(&format!(" so {client} gets {got}."));
             } else {
                 caption.say(&format!("They overlap in {shared},"));
-                caption.sentence(Tone::Bad, &format!("yet the client gets {got}."));
+                caption.sentence(Tone::Bad, &format!("yet {client} gets {got}."));
             }
         }
         (false, _, None) if gathered.is_concurrent => {
             caption.claim(StoryClaim::Concurrent { read, version: written });
-            caption.say(&format!("The read began before the write was acknowledged, and the client gets {got}."));
+            caption.say(&format!("The read began before the write was acknowledged, and {client} gets {got}."));
         }
         (false, _, None) => {
-            caption.say(&format!("The client gets {got}."));
+            caption.say(&format!("The read returns {got}."));
         }
     }
 }

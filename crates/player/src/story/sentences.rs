@@ -14,7 +14,7 @@ use replicarium_table::website::WEBSITE;
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
 use super::vocabulary::Vocabulary;
-use super::words::{adjustable_name, client_subject, first_sentence, in_plain_words, list, short_name, with_names};
+use super::words::{adjustable_name, client_subject, first_sentence, in_plain_words, list, short_name, the_client};
 use super::{answers, consensus, quorums, services, shards, sites};
 use crate::action::is_service;
 
@@ -49,23 +49,21 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View, verdicts: &Ve
     if matches!(beat, Beat::Summary | Beat::Failure(..)) {
         restorable(&mut writer.caption, session, view);
     }
-    named(writer.caption, session, view)
+    named(writer.caption, session)
 }
 
 /// The caption with the scenario's own names for its nodes.
-pub(super) fn named(mut caption: Caption, session: &Session, view: &View) -> Caption {
+pub(super) fn named(mut caption: Caption, session: &Session) -> Caption {
     let names = session.names();
-    if !names.is_empty() {
-        caption.parts.iter_mut().for_each(|(_, text)| *text = with_names(text, &names, view));
-    }
+    caption.parts.iter_mut().for_each(|(_, text)| names.apply_to(text));
     caption
 }
 
 /// A sentence for each service that is down or overloaded.
-pub(crate) fn service_troubles(session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
+pub(crate) fn service_troubles(session: &Session, verdicts: &Verdicts) -> Caption {
     let mut caption = Caption::empty(Topic::Summary);
     services::write_troubles(&mut caption, verdicts);
-    named(caption, session, view)
+    named(caption, session)
 }
 
 struct Writer<'a> {
@@ -102,7 +100,7 @@ impl Writer<'_> {
 
     /// A client at the start of a sentence.
     fn client(&self, node: NodeId) -> String {
-        client_subject(node, self.view)
+        client_subject(node, self.session, self.view)
     }
 
     /// What is left of an erasure-coded file, or else what `of_copies` says. The services follow.
@@ -154,10 +152,8 @@ impl Writer<'_> {
             }
             Beat::Confirmed { update, acks } => self.confirmed(update, acks),
             Beat::Read { request, found, acknowledged, is_corrupt, .. } => {
-                let client = self.client(request.client);
-                let file = self.file(request.file);
                 let versions = answers::Versions { found, acknowledged };
-                answers::read(&mut self.caption, self.view, (&client, &file), request, versions, is_corrupt);
+                answers::read(&mut self.caption, self.session, self.view, request, versions, is_corrupt);
             }
             Beat::Served { by: Some(server), .. } => self.say(&format!("{server} has answered the call.")),
             Beat::Served { by: None, .. } => self.say("The service has answered the call."),
@@ -301,7 +297,7 @@ impl Writer<'_> {
             0 if self.is_replicated(id) => {
                 format!("{server} confirms {file} {version} without an ack from any {}.", self.roles.follower)
             }
-            0 => format!("{server} confirms {file} {version} to the client."),
+            0 => format!("{server} confirms {file} {version} to {}.", the_client(self.session, self.view)),
             1 => format!("{server} has the ack it needs. It confirms the write and may send the next update."),
             _ => format!("{server} has the {acks} acks it needs. It confirms the write and may send the next update."),
         });

@@ -37,7 +37,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         }
         Beat::Request(Request { client, kind: OperationKind::Write, file, .. }) => {
             let Some(code) = session.describe(file).and_then(|file| code(file.protocol)) else { return false };
-            let client = client_subject(client, view);
+            let client = client_subject(client, session, view);
             let shards = claim_code(caption, code);
             caption.say(&format!("{client} writes {}. One server turns it into {shards}.", name(file)));
         }
@@ -57,7 +57,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         } if found >= acknowledged => {
             let servers =
                 caption.claim(StoryClaim::ReadQuorum { read: request.operation, servers: gathered.sets.read.clone() });
-            let client = client_subject(request.client, view);
+            let client = client_subject(request.client, session, view);
             caption.say(&format!("{client} reads {}, rebuilt from the shards on {servers}.", name(request.file)));
         }
         _ => return false,

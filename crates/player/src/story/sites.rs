@@ -22,10 +22,10 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         }
         Beat::Read { request, .. } if session.siblings(request.operation).len() > 1 => {
             let read = request.operation;
-            let client = client_subject(request.client, view);
+            let client = client_subject(request.client, session, view);
             let count = caption.claim(StoryClaim::Siblings { read, count: session.siblings(read).len() });
             caption.say(&format!("{client} reads {} and gets", name(request.file)));
-            caption.sentence(Tone::Strong, &format!("{count} siblings.")).say("The client must merge them.");
+            caption.sentence(Tone::Strong, &format!("{count} siblings.")).say(&format!("{client} must merge them."));
         }
         Beat::Other(Event { kind: EventKind::Partitioned { ref side, direction: Direction::Both }, .. }) => {
             let mut sites = side.iter().filter(|node| !matches!(node, NodeId::Client(_)));

@@ -1,7 +1,7 @@
 //! Names and lists as a caption writes them.
 
-use replicarium_engine::notation::Names;
-use replicarium_engine::sim::{Content, FileId, GroupId, NodeId};
+use replicarium_engine::notation::{Names, Unnamed, with_labels};
+use replicarium_engine::sim::{ClientId, Content, FileId, GroupId, NodeId};
 use replicarium_engine::text::visible;
 use replicarium_engine::world::View;
 use replicarium_session::Session;
@@ -18,67 +18,42 @@ pub(super) fn excerpt(content: &Content) -> Option<String> {
     Some(text.lines().map(visible).collect::<Vec<_>>().join(", "))
 }
 
-/// A client at the start of a sentence.
-pub(super) fn client_subject(node: NodeId, view: &View) -> String {
+/// A client at the start of a sentence. A client that has a name keeps its ID, which [`Names::apply`] draws.
+pub(super) fn client_subject(node: NodeId, session: &Session, view: &View) -> String {
     match node {
-        NodeId::Client(client) if view.clients.len() > 1 => client_name(client, view, &Names::default()),
+        NodeId::Client(client) if session.names().get(client).is_some() => client.to_string(),
+        NodeId::Client(client) => client_label(client, true, view),
         _ => "The client".to_owned(),
     }
 }
 
-/// A text of the engine, which calls a client C1, with the names that the stage uses.
-pub(super) fn with_client_names(text: &str, view: &View) -> String {
-    let mut words: Vec<String> = Vec::new();
-    for word in text.split(' ') {
-        let name = word.trim_end_matches([',', '.', ':']).trim_end_matches("'s");
-        words.push(match view.clients.iter().find(|client| client.id.to_string() == name) {
-            None => word.to_owned(),
-            Some(client) => {
-                let client = client_subject(NodeId::Client(client.id), view);
-                let starts_sentence = words.last().is_none_or(|last| last.ends_with('.'));
-                let keeps_case = starts_sentence || client == name;
-                format!("{}{}", if keeps_case { client } else { client.to_ascii_lowercase() }, &word[name.len()..])
-            }
-        });
+/// The client that a caption is about, in the middle of a sentence.
+pub(super) fn the_client(session: &Session, view: &View) -> String {
+    match &view.clients[..] {
+        [only] if session.names().get(only.id).is_some() => only.id.to_string(),
+        _ => "the client".to_owned(),
     }
-    words.join(" ")
 }
 
-/// Replaces client IDs by their names, and a group's number by its files.
+fn client_label(client: ClientId, starts_sentence: bool, view: &View) -> String {
+    let label =
+        if view.clients.len() > 1 { client_name(client, view, &Names::default()) } else { "The client".to_owned() };
+    if starts_sentence || label == client.to_string() { label } else { label.to_ascii_lowercase() }
+}
+
+fn group_label(group: GroupId, view: &View) -> String {
+    let copies = || view.servers.iter().flat_map(|server| &server.copies);
+    let files = view.ledger.rows.iter().filter(|row| copies().any(|copy| (copy.file, copy.group) == (row.file, group)));
+    let files: Vec<String> = files.map(|row| short_name(&row.name)).collect();
+    if files.is_empty() { "a file".to_owned() } else { list(&files, 2, "files") }
+}
+
+/// A text of the engine, with its clients as the stage calls them, and each group by its files.
 pub(crate) fn in_plain_words(text: &str, view: &View) -> String {
-    let text = with_client_names(text, view);
-    let mut parts = text.split("group ");
-    let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |text, part| {
-        let rest = part.trim_start_matches(|letter: char| letter.is_ascii_digit());
-        let group = format!("group {}", &part[..part.len() - rest.len()]);
-        let copies = || view.servers.iter().flat_map(|server| &server.copies);
-        let is_in_group = |file| copies().any(|copy| copy.file == file && copy.group.to_string() == group);
-        let files = view.ledger.rows.iter().filter(|row| is_in_group(row.file));
-        let files: Vec<String> = files.map(|row| short_name(&row.name)).collect();
-        match &files[..] {
-            [] if rest.len() == part.len() => format!("{text}group {part}"),
-            [] => format!("{text}a file{rest}"),
-            files => format!("{text}{}{rest}", list(files, 2, "files")),
-        }
+    with_labels(text, |id| match id {
+        Unnamed::Client { id, starts_sentence } => client_label(id, starts_sentence, view),
+        Unnamed::Group(group) => group_label(group, view),
     })
-}
-
-/// A finished part of a caption, with the author's names. A caption calls an only client "the client".
-pub(super) fn with_names(text: &str, names: &Names, view: &View) -> String {
-    let only = if let [only] = &view.clients[..] { names.get(only.id) } else { None };
-    let Some(name) = only else { return names.apply(text.to_owned()) };
-    let mut result = String::new();
-    let mut copied = 0;
-    for (at, found) in text.match_indices("he client") {
-        let end = at + found.len();
-        if text[..at].ends_with(['T', 't']) && !text[end..].starts_with(char::is_alphanumeric) {
-            result.push_str(&text[copied..at - 1]);
-            result.push_str(name);
-            copied = end;
-        }
-    }
-    names.apply(result + &text[copied..])
 }
 
 /// The name of the adjustable file that has this group to itself.
@@ -87,7 +62,7 @@ pub(super) fn adjustable_name(group: GroupId, session: &Session) -> Option<Strin
     file.wanted.map(|_| short_name(session.file_name(file.file)))
 }
 
-/// The first sentence of a text.
+/// The first sentence of an author's text.
 pub(super) fn first_sentence(text: &str) -> &str {
     let is_end = |end: &usize| {
         let word = text[..*end].rsplit([' ', '(']).next().unwrap_or_default();

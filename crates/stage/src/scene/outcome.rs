@@ -32,6 +32,8 @@ pub struct Outcome {
     pub subject: String,
     /// What became of it: "write ok", "stale read".
     pub status: String,
+    /// The same for a client's box, which has room for only a few words.
+    pub brief_status: String,
     /// `good`, `bad` for an anomaly, `doomed`, `unsuccessful`, `waiting`, or `unjudged`.
     pub tone: &'static str,
     /// An earlier write of the same client that is lost or doomed.
@@ -89,6 +91,12 @@ impl Outcome {
             }
             None => status(last, anomaly),
         };
+        let brief_status = match (pending_loss, anomaly) {
+            (Some(word), _) => word.to_owned(),
+            (None, Some(Anomaly::Lost)) if last.kind == OperationKind::Write => "write lost".to_owned(),
+            (None, Some(Anomaly::Lost)) => "lost".to_owned(),
+            _ => status.clone(),
+        };
         if earlier.is_none() && is_outdated(last, anomaly, session, view) {
             return None;
         }
@@ -100,6 +108,7 @@ impl Outcome {
         Some(Self {
             subject: subject(last, session),
             status,
+            brief_status,
             tone,
             reported_status,
             read_from: read_from.into_iter().collect(),

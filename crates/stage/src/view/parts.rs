@@ -34,7 +34,7 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, callouts: &[Callout], cont
         // A result without a place of its own goes into the box.
         let has_own_place = layout.file_text.is_some() || callouts.iter().any(|callout| callout.client == client.id);
         let outcome = if has_own_place { None } else { client.outcome.as_ref() };
-        let note = if client.is_cut_off { Some("cut off") } else { outcome.map(|one| short_status(&one.status)) };
+        let note = if client.is_cut_off { Some("cut off") } else { outcome.map(|one| one.brief_status.as_str()) };
         let is_wrong = outcome.is_some_and(|outcome| outcome.tone == "bad" || outcome.earlier_loss.is_some());
         let title = scene.names.get(client.id).map(str::to_owned);
         let class = title.is_some().then_some("client-name");
@@ -62,15 +62,6 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, callouts: &[Callout], cont
         }
     });
     all.collect()
-}
-
-/// A client's box would cut "write ok, but lost" before the word that matters, and "lost" alone would describe the client.
-fn short_status(status: &str) -> &str {
-    match status.rsplit_once(", but ") {
-        Some(("write ok", "lost")) => "write lost",
-        Some((_, last)) => last,
-        None => status,
-    }
 }
 
 pub(super) fn coordinators(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Html {
