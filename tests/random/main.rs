@@ -13,6 +13,8 @@ mod agreement;
 #[path = "../support/allocator.rs"]
 mod allocator;
 mod backups;
+#[cfg(not(target_arch = "wasm32"))]
+mod causes;
 mod claims;
 mod copies;
 mod defaults;

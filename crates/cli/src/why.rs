@@ -4,11 +4,8 @@ use std::collections::BTreeSet;
 
 use anyhow::{Result, bail};
 use clap::Args;
-use replicarium_consistency::{Answer, Level};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text;
-use replicarium_engine::world::ServiceDescription;
-use replicarium_engine::world::ledger::Verdict;
 use replicarium_report::{RemedyReport, StepReport, TroubleLabel, WhyReport};
 use replicarium_session::analysis::{CauseSearch, Remedies, Trouble, WhyError};
 use replicarium_session::{HEADLESS_TITLE, Session};
@@ -24,15 +21,14 @@ use crate::{ExitStatus, suggest, table, value};
 
 /// The maximum number of files that an error suggests.
 const SUGGESTED_FILES_LIMIT: usize = 5;
-const NOT_EXAMINED: &str = "Earlier failures and other faults were not examined.";
 
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
 pub struct Arguments {
     #[command(flatten)]
     choice: Choice,
-    /// The file or the service to explain. Defaults to the only file that has a problem, or else to the service with
-    /// the worst one.
+    /// The file or the service to explain. Defaults to the one with the worst problem, which is lost data if there is
+    /// any.
     file: Option<String>,
     /// The random seed. Defaults to the seed of the link or scenario.
     #[arg(long, value_name = "S", value_parser = value::seed)]
@@ -65,12 +61,12 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
         None => match default_file(host, &session)? {
             _ if host.is_interrupted() => return report_interrupted(arguments, target),
             Some(file) => file,
-            None => return report_all_healthy(arguments, target, &session),
+            None => return report_healthy(arguments, target, &session, None),
         },
     };
     let mut causes = match CauseSearch::new(&session, &file) {
         Ok(causes) => causes,
-        Err(WhyError::NothingWrong(_)) => return report_healthy(arguments, target, &session, &file),
+        Err(WhyError::NothingWrong(_)) => return report_healthy(arguments, target, &session, Some(&file)),
         Err(error) => bail!("{error}{}", suggestion(&session, &file)),
     };
     while !host.is_interrupted() && causes.go_on(|| !host.is_interrupted()).is_some() {}
@@ -80,7 +76,11 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     }
     host.clear_progress();
     let report = WhyReport::new(causes.explanation(), &remedies.finish());
-    let row = session.ledger().rows.into_iter().find(|row| row.name == file && session.world().is_adjustable(row.file));
+    let row = session
+        .ledger()
+        .rows
+        .into_iter()
+        .find(|row| row.name == report.file && session.world().is_adjustable(row.file));
     let advice = row.and_then(|row| session.advice(row.file)).map(|advice| session.named(advice.to_string()));
     let explained = Explained {
         advice,
@@ -102,7 +102,7 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     Ok(if explained.interrupted { ExitStatus::Interrupted } else { ExitStatus::Success })
 }
 
-/// The run's only file, the only one with a problem, or the service with the worst. None if nothing has a problem.
+/// The run's only file, or else the file or service with the worst problem. None if nothing has a problem.
 fn default_file(host: &dyn Host, session: &Session) -> Result<Option<String>> {
     let view = session.view();
     // A file whose first write reached no server has no row in the ledger.
@@ -114,45 +114,37 @@ fn default_file(host: &dyn Host, session: &Session) -> Result<Option<String>> {
         return Ok(files.pop_first());
     }
     files.retain(|file| services.iter().all(|service| service.name != *file));
-    let mut troubled: Vec<String> = files
-        .into_iter()
-        .take_while(|_| !host.is_interrupted())
-        .filter(|file| CauseSearch::new(session, file).is_ok())
-        .take(SUGGESTED_FILES_LIMIT)
-        .collect();
+    let trouble = |name: &String| Some((name.clone(), session.explain_from_events(name).ok()?.trouble));
+    let files = files.iter().take_while(|_| !host.is_interrupted());
+    let mut troubled: Vec<(String, Trouble)> = files.filter_map(trouble).take(SUGGESTED_FILES_LIMIT).collect();
     if troubled.len() > 1 {
-        let names: Vec<String> = troubled.iter().map(|file| text::quoted(file)).collect();
+        let names: Vec<String> = troubled.iter().map(|(file, _)| text::quoted(file)).collect();
         bail!("several files have a problem; name one after the scenario, such as {}", names.join(" or "));
     }
     let file = troubled.pop();
-    let mut services = troubled_services(session, services);
-    // The explanation of a service includes that of its file.
-    let covers_file = |service: &ServiceDescription| {
-        file.as_ref().is_none_or(|file| service.reads.is_some_and(|read| session.file_name(read) == file))
+    let mut troubled: Vec<(String, Trouble)> = services.iter().filter_map(|service| trouble(&service.name)).collect();
+    // The explanation of such a service is only that of its file.
+    troubled.retain(|(_, trouble)| *trouble != Trouble::Lost);
+    troubled.sort_by_key(|(_, trouble)| match trouble {
+        Trouble::Unavailable => 0,
+        Trouble::Overloaded => 1,
+        Trouble::Slow => 3,
+        _ => 2,
+    });
+    // A service that lacks its file is explained together with it. Otherwise the file comes first.
+    let lacks = |service: &str, file: &str| {
+        let reads = world.describe_service(service).and_then(|service| service.reads);
+        reads.is_some_and(|read| session.file_name(read) == file)
+            && world.service_trouble(service).is_some_and(|trouble| trouble.lacks_file)
     };
-    let chosen = services.iter().position(covers_file).map(|index| services.remove(index).name);
-    if !services.is_empty() {
-        let names: Vec<String> = services.iter().map(|service| text::quoted(&service.name)).collect();
+    let position = troubled.iter().position(|(service, _)| file.as_ref().is_none_or(|(file, _)| lacks(service, file)));
+    let chosen = position.map(|index| troubled.remove(index)).or(file);
+    if !troubled.is_empty() {
+        let names: Vec<String> = troubled.iter().map(|(service, _)| text::quoted(service)).collect();
         let others = text::listed(&names);
         host.note(&format!("there is also a problem with {others}; to explain a service, name it after the scenario"));
     }
-    Ok(chosen.or(file))
-}
-
-/// The services that have a problem, the worst first.
-fn troubled_services(session: &Session, services: Vec<ServiceDescription>) -> Vec<ServiceDescription> {
-    let ranked = |service: ServiceDescription| {
-        let rank = match CauseSearch::new(session, &service.name).ok()?.explanation().trouble {
-            Trouble::Unavailable => 0,
-            Trouble::Overloaded => 1,
-            Trouble::Slow => 3,
-            _ => 2,
-        };
-        Some((rank, service))
-    };
-    let mut troubled: Vec<_> = services.into_iter().filter_map(ranked).collect();
-    troubled.sort_by_key(|(rank, _)| *rank);
-    troubled.into_iter().map(|(_, service)| service).collect()
+    Ok(chosen.map(|(name, _)| name))
 }
 
 /// An explanation with the result of the search for a remedy.
@@ -182,49 +174,16 @@ struct NoExplanation<'a> {
     interrupted: bool,
 }
 
-/// Reports that nothing is wrong with the file. That is a valid answer, not an input error.
-fn report_healthy(arguments: &Arguments, target: Output<'_>, session: &Session, file: &str) -> Result<ExitStatus> {
-    let mut sentences = vec![format!("Nothing is wrong with {} now.", text::shortened(file))];
-    if let Some(row) = session.ledger().rows.into_iter().find(|row| row.name == file) {
-        if row.verdict == Verdict::Deleted {
-            sentences.push("A client deleted it.".to_owned());
-        } else if let Some(risk) = session.risk(row.file) {
-            sentences = vec![risk.to_string(), row.reason, "Nothing else is wrong with it now.".to_owned()];
-        } else if let Some(advice) = session.advice(row.file) {
-            sentences = vec![advice.to_string(), "Nothing else is wrong with it now.".to_owned()];
-        }
-    }
-    if let Some(service) = session.service_row(file) {
-        sentences = vec![service.reason, "No call has failed, returned stale data or been slow.".to_owned()];
-    } else {
-        sentences.push(limits(session, Some(file)));
-    }
-    report_no_explanation(arguments, target, Some(file), &session.named(sentences.join(" ")), false)?;
+/// That nothing is wrong is a valid answer, and not an input error.
+fn report_healthy(
+    arguments: &Arguments,
+    target: Output<'_>,
+    session: &Session,
+    file: Option<&str>,
+) -> Result<ExitStatus> {
+    let summary = file.map_or_else(|| session.overall_health_summary(), |file| session.health_summary(file));
+    report_no_explanation(arguments, target, file, &summary, false)?;
     Ok(ExitStatus::Success)
-}
-
-fn report_all_healthy(arguments: &Arguments, target: Output<'_>, session: &Session) -> Result<ExitStatus> {
-    let (verdict, _, detail) = session.ledger().headline();
-    let answer = if verdict == Verdict::AtRisk {
-        format!("{detail} Nothing else is wrong with any file now.")
-    } else {
-        "Nothing is wrong with any file now.".to_owned()
-    };
-    let services = session.service_rows().into_iter().map(|service| service.reason);
-    let sentences: Vec<String> = [answer].into_iter().chain(services).chain([limits(session, None)]).collect();
-    report_no_explanation(arguments, target, None, &sentences.join(" "), false)?;
-    Ok(ExitStatus::Success)
-}
-
-/// What "nothing is wrong" leaves open, for one file or for all.
-fn limits(session: &Session, file: Option<&str>) -> String {
-    let judged = session.consistency();
-    let mut keys = judged.report.keys.iter().filter(|key| file.is_none_or(|file| key.key == file));
-    if keys.any(|key| key.holds(Level::Linearizable) == Answer::Unknown) {
-        format!("{NOT_EXAMINED} The judge reached its limit, so the history may not be linearizable.")
-    } else {
-        NOT_EXAMINED.to_owned()
-    }
 }
 
 fn report_interrupted(arguments: &Arguments, target: Output<'_>) -> Result<ExitStatus> {

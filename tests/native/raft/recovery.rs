@@ -37,7 +37,7 @@ fn forcing_loses_what_the_survivor_lacks_and_why_names_it() {
     let why = session.why("notes.txt").expect("it is lost");
     assert!(why.summary.contains("after an operator forced a new configuration"), "{why:#?}");
     let forcing = why.steps.iter().find(|step| step.sentence.starts_with("An operator forced")).expect("a step");
-    assert!(why.causes.as_ref().expect("causes").necessary.contains(&forcing.event), "{why:#?}");
+    assert!(why.causes.as_ref().expect("causes").actions.contains(&forcing.event), "{why:#?}");
 }
 
 #[test]

@@ -51,7 +51,9 @@ fn two_raft_copies_need_a_third() {
 fn a_change_of_copies_is_part_of_the_story() {
     let steps = explained(&story("", "copies = 1", &[at("2 s", "kill = \"S1\"")]), "a").steps;
     assert!(
-        steps.iter().any(|step| step.sentence == "a should have 1 copy, so the cluster reserves a place for it on S1."),
+        steps.iter().any(|step| step
+            .sentence
+            .starts_with("a should have 1 copy, so the cluster reserves a place for it on S1.")),
         "{steps:#?}"
     );
 }

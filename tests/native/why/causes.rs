@@ -222,7 +222,7 @@ fn a_search_that_reaches_its_limit_says_so() {
 }
 
 #[test]
-fn a_fault_after_the_loss_is_not_a_cause() {
+fn a_fault_after_the_loss_is_not_listed_but_could_replace_the_cause() {
     let mut session = with_policy(Policy::default(), &[DRAFT]);
     for command in [Command::Wipe { server: S1 }, Command::Kill { server: S1 }] {
         give(&mut session, command);
@@ -230,5 +230,5 @@ fn a_fault_after_the_loss_is_not_a_cause() {
     }
     let found = explained(&session, "draft.txt");
     assert_eq!(kinds(&session, &found), ["UpdateLogged", "OperationDone", "DiskWiped"]);
-    assert_eq!(found.causes.expect("it is a loss").necessary, [found.steps[2].event]);
+    assert_eq!(found.causes.expect("it is a loss").contributing, [found.steps[2].event]);
 }

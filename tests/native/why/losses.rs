@@ -40,7 +40,9 @@ fn kill_after_an_early_ack(acks: Acks) -> Session {
 fn no_acks_and_a_failover() {
     let mut session = kill_after_an_early_ack(Acks::None);
     let found = explained(&session, "notes.txt");
-    assert_eq!(kinds(&session, &found), ["UpdateAnswered", "OperationDone", "ServerKilled", "Promoted"]);
+    // The first write is a cause too, because the second had to wait for its ack.
+    let expected = ["OperationStarted", "UpdateAnswered", "OperationDone", "ServerKilled", "Promoted"];
+    assert_eq!(kinds(&session, &found), expected);
     assert!(
         found
             .summary
@@ -184,6 +186,7 @@ fn manual_promotion_of_a_server_that_lacks_updates() {
         "UpdateAnswered",
         "OperationDone",
         "ServerCrashed",
+        "ServerRestarted",
         "PromotionAsked",
         "Promoted",
         "OperationDone",

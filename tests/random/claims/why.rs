@@ -7,7 +7,7 @@ use replicarium_consistency as consistency;
 use replicarium_engine::check::{Claim, CopyHealth, Oracle as _};
 use replicarium_engine::sim::{EventId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Command, Event, EventKind};
+use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::Scenario;
 use replicarium_session::analysis::{CauseSearch, Explanation, Remedies, Trouble};
 use replicarium_session::{Session, Subject};
@@ -75,9 +75,7 @@ fn rerun(session: &Session, scenario: &Arc<Scenario>, keeps: impl Fn(EventId) ->
         let before = original.events().len();
         original.apply(timed.command.clone()).expect("it was accepted before");
         let event = original.events().skip(before).incidents().iter().find(|event| event.cause.is_none());
-        let is_reset = matches!(timed.command, Command::SkewClock { offset_us: 0, drift_ppm: 0, .. });
-        let is_intervention = matches!(timed.command, Command::Restore { .. } | Command::ForceConfiguration { .. });
-        if !(timed.command.is_fault() || is_intervention) || is_reset || event.is_some_and(|event| keeps(event.id)) {
+        if !timed.command.is_fault() || event.is_some_and(|event| keeps(event.id)) {
             let _ = other.apply(timed.command);
         }
     }
@@ -226,7 +224,12 @@ pub fn check_minimal(
     if with(&|fault| faults.contains(&fault)) == Some(false) {
         return Err("the causes alone don't produce the trouble".to_owned());
     }
-    let spare = faults.iter().find(|spare| with(&|fault| faults.contains(&fault) && fault != **spare) == Some(true));
+    // A fault that the whole run needs is a cause, even if fewer faults would do without it.
+    let is_spare = |spare: &&EventId| {
+        with(&|fault| faults.contains(&fault) && fault != **spare) == Some(true)
+            && with(&|fault| fault != **spare) == Some(true)
+    };
+    let spare = faults.iter().find(is_spare);
     spare.map_or(Ok(()), |spare| Err(format!("the trouble happens without {spare}")))
 }
 

@@ -203,7 +203,9 @@ fn row(row: &LedgerRow, props: &Props) -> Html {
 fn is_in_trouble(row: &LedgerRow, applied_twice: &[FileId]) -> bool {
     let lost = matches!(row.verdict, Verdict::LostAcknowledged | Verdict::LostUnacknowledged | Verdict::Unavailable);
     let is_bad = |health: &CopyHealth| matches!(health, CopyHealth::Stale | CopyHealth::Corrupt | CopyHealth::Diverged);
-    lost || applied_twice.contains(&row.file) || row.copies.iter().any(|(_, health)| is_bad(health))
+    lost || row.verdict == Verdict::AtRisk
+        || applied_twice.contains(&row.file)
+        || row.copies.iter().any(|(_, health)| is_bad(health))
 }
 
 fn actions(row: &LedgerRow, props: &Props) -> Html {

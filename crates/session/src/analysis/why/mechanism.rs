@@ -6,7 +6,7 @@ use replicarium_engine::world::{Event, EventKind};
 
 use super::attribution::Attribution;
 use super::builder::{Account, Steps};
-use super::symptom::Symptom;
+use super::symptom::{Symptom, lost_file};
 use super::troubles::row_of;
 use crate::analysis::adjustable::changes_of_copies;
 use crate::session::Session;
@@ -22,12 +22,25 @@ pub(super) fn explain(session: &Session, name: &str, symptom: &Symptom, attribut
         let why = of_file.kind().explain(&mut steps, session, file, attribution);
         summary = summary.map(|summary| say![summary, why.map(|why| say![" ", why])]);
     }
-    // If the events don't explain it, fall back to the ledger's reason.
-    let reason =
-        || Some(say![Statement::quote(name), ": ", session.ledger_reason(row_of(&session.world, name)?.file).1]);
-    steps.attribute(attribution);
+    let mut summary = summary.unwrap_or_else(|| plain_fact(session, name, symptom));
+    if let Symptom::Unserved(_, None) = symptom
+        && let Some(file) = lost_file(session, name)
+        && let Ok(loss) = session.explain_from_events(file)
+    {
+        summary = say![Statement::quote(loss.headline), " ", summary];
+    }
+    let causes = steps.attribute(attribution, symptom.kind().noun());
     list_changes_of_copies(&mut steps, session, name);
-    steps.finish(name, symptom.trouble(), &summary.or_else(reason).unwrap_or_default())
+    steps.finish(name, symptom.trouble(), &summary, causes)
+}
+
+/// What is said if the events don't show how a trouble came about.
+fn plain_fact(session: &Session, name: &str, symptom: &Symptom) -> Statement {
+    match (row_of(&session.world, name), symptom.ending()) {
+        (Some(row), _) => say![Statement::quote(name), ": ", session.ledger_reason(row.file).1],
+        (None, Some(ending)) => Statement::quote(session.sentence(&ending.ended)),
+        (None, None) => say!["The events don't show how the ", symptom.kind().noun(), " came about."],
+    }
 }
 
 /// These explain why the file was on the servers that the other steps name.

@@ -1,4 +1,4 @@
-//! A run repeated without some of its commands, to see whether a symptom is still there.
+//! A run repeated without some of its commands, to see whether an outcome is still there.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -7,10 +7,26 @@ use replicarium_engine::sim::{DiskCondition, Time};
 use replicarium_engine::world::{Command, Event};
 use replicarium_scenario::TimedCommand;
 
-use super::symptom::Symptom;
+use super::minimal::Fate;
 use crate::analysis::experiment::settling::Settling;
 use crate::session::Session;
 use crate::session::stride::Stride;
+
+/// Looks for an outcome of the original run in a rerun.
+pub(super) trait Judge {
+    /// None while the rerun has to continue for an answer.
+    fn fate(&self, rerun: &Session) -> Option<Fate>;
+
+    /// Whether a rerun without the outcome has to settle first, because an outcome that is only delayed is not prevented.
+    fn may_come_later(&self) -> bool {
+        false
+    }
+
+    /// Whether a rerun has to check the invariants, which makes it slower.
+    fn needs_invariants(&self) -> bool {
+        false
+    }
+}
 
 #[derive(Clone, Debug)]
 pub(super) struct Rerun {
@@ -29,9 +45,7 @@ pub(super) enum Advance {
     TimePassed,
     /// The first event of the command, unless it was omitted or refused.
     Applied(Option<Event>),
-    Ended {
-        has_symptom: bool,
-    },
+    Ended(Fate),
     /// The run has reached its size limit.
     Full,
 }
@@ -61,15 +75,11 @@ impl Rerun {
     }
 
     /// Does one small unit of work.
-    pub(super) fn step(&mut self, symptom: &Symptom, file: &str) -> Advance {
+    pub(super) fn step(&mut self, judge: &dyn Judge) -> Advance {
         if let Some(settling) = &mut self.settling {
-            let world = &mut self.session.world;
-            let has_ended = settling.step(world);
-            return if has_ended {
-                Advance::Ended { has_symptom: matches!(symptom, Symptom::Lost(lost) if lost.is_in_world(world, file)) }
-            } else {
-                Advance::TimePassed
-            };
+            let has_settled = settling.step(&mut self.session.world);
+            let fate = has_settled.then(|| judge.fate(&self.session).unwrap_or(Fate::Prevented));
+            return fate.map_or(Advance::TimePassed, Advance::Ended);
         }
         if let Some(TimedCommand { command, .. }) = self.due().cloned() {
             let is_given = !self.omitted.contains(&self.next);
@@ -78,20 +88,19 @@ impl Rerun {
             // A refusal is expected here: a server that never crashed can't restart.
             return Advance::Applied(is_given.then(|| self.session.try_command(command)).flatten());
         }
-        let until = self.commands.get(self.next).map_or(self.end, |timed| timed.at);
+        let until = self.commands.get(self.next).map_or(self.end, |timed| timed.at.min(self.end));
         if self.session.now() < until {
             return self.advance_towards(until);
         }
         self.session.finish_moment();
-        match symptom.kind().is_in(&self.session, file) {
-            // The operation takes longer in this run.
+        match judge.fate(&self.session) {
+            // The operation takes longer in this run, so later commands may decide it.
             None => self.end = self.end + self.session.settings().timing().units(1),
-            // A loss that is only delayed is not prevented.
-            Some(false) if symptom.trouble().is_loss() => {
+            Some(Fate::Prevented) if judge.may_come_later() => {
                 self.session.world.silence_clients();
                 self.settling = Some(Settling::new(&self.session.world));
             }
-            Some(has_symptom) => return Advance::Ended { has_symptom },
+            Some(fate) => return Advance::Ended(fate),
         }
         Advance::TimePassed
     }

@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::OperationId;
 use replicarium_engine::world::ServiceDescription;
-use replicarium_engine::world::ledger::LedgerRow;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 
 use super::troubles::anomaly::Anomaly;
 use super::troubles::copies::{BadCopy, BadRead};
@@ -33,6 +33,17 @@ pub(super) enum Symptom {
     /// With the name and the symptom of its file, if that is the cause.
     Unserved(Unserved, Option<Box<(String, Symptom)>>),
     Slow(SlowCall),
+}
+
+/// What a question about this name is answered for. A loss of a service's file comes before its failed or slow calls.
+pub(super) fn subject<'a>(session: &'a Session, name: &'a str) -> &'a str {
+    lost_file(session, name).filter(|_| session.world.service_trouble(name).is_none()).unwrap_or(name)
+}
+
+/// The file that a service reads, if an acknowledged write to it is lost.
+pub(super) fn lost_file<'a>(session: &'a Session, service: &str) -> Option<&'a str> {
+    let file = session.file_name(session.world.describe_service(service)?.reads?);
+    (row_of(&session.world, file)?.verdict == Verdict::LostAcknowledged).then_some(file)
 }
 
 impl Symptom {

@@ -96,6 +96,7 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: &str) -> Option<State
     }
     let promise = (!session.settings().needs_interpreter()).then(|| session.consistency_promise(file).sentence);
     let proof = Statement::quote(&blame.sentence);
+    steps.set_headline(proof.clone());
     let promise = promise.map(|text| say![" ", Statement::quote(text)]);
     Some(say!["The history of ", Statement::quote(file), " is not linearizable. ", proof, promise])
 }

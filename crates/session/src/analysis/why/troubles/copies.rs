@@ -201,6 +201,10 @@ fn repetition(events: EventList<'_>, read: &Ending, missed: &Trace, sources: &[S
 /// The event at which a read was answered, and the servers whose copies made the answer.
 fn sources(events: EventList<'_>, read: &Ending) -> Option<(EventId, Vec<ServerId>)> {
     let received = events.find(read.ended.cause?)?;
+    // An instance reads its own server's copy without a message.
+    if let EventKind::OperationStarted { client: NodeId::Server(server), .. } = received.kind {
+        return Some((read.ended.id, vec![server]));
+    }
     let EventKind::MessageReceived { from: NodeId::Server(server), .. } = received.kind else { return None };
     let sent = received.cause?;
     Some(quorum_at(events.up_to(sent), read.operation, server).unwrap_or((sent, vec![server])))

@@ -67,6 +67,7 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId) -> Option<Sta
     events.sort_by_key(|event| event.id);
     steps.list_all(events.iter().map(|event| event.id));
     let start = say![Statement::quote(session.file_name(file)), " has diverged: ", difference.statement()];
+    steps.set_headline(start.clone());
     Some(events.iter().fold(start, |all, event| {
         say![
             all,

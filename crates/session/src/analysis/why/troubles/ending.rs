@@ -14,29 +14,39 @@ pub(crate) struct Ending {
     pub started: Event,
     pub ended: Event,
     pub trouble: Trouble,
-    /// How many operations began at the same time before it. With that time, this identifies it in a rerun.
+    /// The start of the client's request, which identifies it in a rerun. For an instance's read, that is the call.
+    request: Event,
+    /// How many requests like it began at the same time before it.
     rank: usize,
 }
 
 impl Ending {
     pub fn new(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
-        let of_it = || session.events().about(Subject::Operation(operation));
-        let started = of_it().next().ok_or(WhyError::NoSuchOperation(operation))?;
+        let started =
+            session.events().about(Subject::Operation(operation)).next().ok_or(WhyError::NoSuchOperation(operation))?;
         let EventKind::OperationStarted { file, .. } = started.kind else {
             return Err(WhyError::NoSuchOperation(operation));
         };
-        let ending = of_it().find(|event| ended(&event.kind).is_some()).and_then(|ended| {
+        let ending = end_of(session, operation).and_then(|ended| {
             let trouble = trouble_between(session, started.at, &ended)?;
-            let rank = starts_at(session, started.at).position(|other| other == operation)?;
-            Some(Ending { operation, started, ended, trouble, rank })
+            let request = call_for(session, &started, &ended).unwrap_or_else(|| started.clone());
+            let rank = requests_like(session, &request).position(|other| other.id == request.id)?;
+            Some(Ending { operation, started, ended, trouble, request, rank })
         });
         ending.ok_or_else(|| WhyError::NothingWrong(session.file_name(file).to_owned()))
     }
 
     /// Whether the operation ends as badly in another run; none while it is pending there.
     pub fn recurs_in(&self, run: &Session) -> Option<bool> {
-        let Some(operation) = starts_at(run, self.started.at).nth(self.rank) else { return Some(false) };
-        let end = run.events().about(Subject::Operation(operation)).find(|event| ended(&event.kind).is_some())?;
+        let Some(request) = requests_like(run, &self.request).take(self.rank + 1).last() else { return Some(false) };
+        let EventKind::OperationStarted { operation, .. } = request.kind else { return Some(false) };
+        let mut end = end_of(run, operation)?;
+        if self.request.id != self.started.id {
+            let Some(end_of_read) = run.read_for_call(operation).and_then(|read| end_of(run, read)) else {
+                return Some(false);
+            };
+            end = end_of_read;
+        }
         Some(trouble_between(run, self.started.at, &end) == Some(self.trouble))
     }
 }
@@ -88,10 +98,30 @@ pub(crate) fn last_ending(session: &Session, file: FileId) -> Option<OperationId
     session.events().about(Subject::File(file)).rev().find_map(|event| Some(ended(&event.kind)?.0))
 }
 
-fn starts_at(session: &Session, at: Time) -> impl Iterator<Item = OperationId> {
-    let events = session.events().skip(session.events().before_time(at).len()).iter();
-    events.take_while(move |event| event.at == at).filter_map(|event| match event.kind {
-        EventKind::OperationStarted { operation, .. } => Some(operation),
+fn end_of(session: &Session, operation: OperationId) -> Option<Event> {
+    session.events().about(Subject::Operation(operation)).find(|event| ended(&event.kind).is_some())
+}
+
+/// The start of the call that an instance's read has answered.
+fn call_for(session: &Session, started: &Event, end: &Event) -> Option<Event> {
+    let EventKind::OperationStarted { operation: read, client: NodeId::Server(_), .. } = started.kind else {
+        return None;
+    };
+    let longest_wait = session.settings().clients.iter().map(|client| client.time_out).max()?;
+    let later = session.events().after(end.id).iter().take_while(|event| event.at <= end.at + longest_wait);
+    let mut ends = later.filter_map(|event| Some(ended(&event.kind)?.0));
+    let call = ends.find(|call| session.read_for_call(*call) == Some(read))?;
+    session.events().about(Subject::Operation(call)).next()
+}
+
+/// The starts of a client's requests of the same kind at the same time as this one.
+fn requests_like(session: &Session, request: &Event) -> impl Iterator<Item = Event> {
+    let sender_and_kind = |event: &Event| match event.kind {
+        EventKind::OperationStarted { client, kind, .. } => Some((client, kind)),
         _ => None,
-    })
+    };
+    let events = session.events().skip(session.events().before_time(request.at).len()).iter();
+    events
+        .take_while(|event| event.at == request.at)
+        .filter(move |event| sender_and_kind(event) == sender_and_kind(request))
 }

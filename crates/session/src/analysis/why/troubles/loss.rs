@@ -45,7 +45,7 @@ impl Lost {
         (row.verdict == Verdict::LostUnacknowledged && was_logged(session, row.file)).then_some(Self::Unacknowledged)
     }
 
-    pub fn is_in_world(&self, world: &World, name: &str) -> bool {
+    fn is_in_world(&self, world: &World, name: &str) -> bool {
         row_of(world, name).is_some_and(|row| match (row.verdict, self) {
             // Losing to a later timestamp or to a restore is a different problem from losing all copies.
             (Verdict::LostAcknowledged, Self::Acknowledged(Some(original))) => {
@@ -116,11 +116,12 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
     let lost = session.loss_to_explain(file)?;
     let name = Statement::quote(session.file_name(file));
     let trace = Trace::new(session, session.events(), file, lost.operation)?;
-    let headline = if lost.deletes {
-        say!["The deletion of ", name, " was undone. "]
+    let outcome = if lost.deletes {
+        say!["The deletion of ", name, " was undone"]
     } else {
-        say![name, " ", Claim::Written(lost.version), " was lost. "]
+        say![name, " ", Claim::Written(lost.version), " was lost"]
     };
+    let opening = say![outcome.clone(), ". "];
     let acknowledgement = list_acknowledgement(steps, session, &trace);
     if lost.by_restore {
         let is_restore = |event: &&Event| {
@@ -128,7 +129,8 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
                 && event.id > trace.logged
         };
         steps.list_all(session.events().incidents().iter().filter(is_restore).map(|event| event.id).take(LISTED_LIMIT));
-        return Some(say![headline, "A restore went back to a state without it."]);
+        steps.set_headline(say![outcome, ": a restore went back to a state without it."]);
+        return Some(say![opening, "A restore went back to a state without it."]);
     }
     if let Some(winner) = lost.outranked_by.or(lost.overwritten_by).or(lost.undone_by) {
         // A conflict has two writes.
@@ -137,10 +139,10 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
         let of_winner = session.events().about(Subject::Version(file, winner)).filter(is_winner);
         steps.list_all(of_winner.take(2).map(|event| event.id));
         if let Some(replacement) = lost.replacement() {
-            return Some(say![headline, replacement]);
+            return Some(say![opening, replacement]);
         }
         steps.list_all(trace.discarded.iter().copied().take(LISTED_LIMIT));
-        return Some(say![headline, Claim::Outranked { version: lost.version, winner }, "."]);
+        return Some(say![opening, Claim::Outranked { version: lost.version, winner }, "."]);
     }
     let end = list_end(steps, session, &trace, attribution);
     let reason = session.ledger_reason(file).1;
@@ -151,17 +153,14 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
     let needed = trace.protocol.shards_needed().map(|needed| {
         say![" Rebuilding it takes ", Claim::ShardsNeeded(needed), if needed == 1 { " shard." } else { " shards." }]
     });
-    let Some(end) = end else { return Some(say![headline, acknowledgement, " ", reason]) };
+    let Some(end) = end else { return Some(say![opening, acknowledgement.sentence(), " ", reason]) };
     // A replaced leader may acknowledge a write after its successor has taken over.
     let is_late = trace.promoted.zip(trace.answered).is_some_and(|(promoted, answered)| promoted < answered);
-    let end = say![
-        if is_late { " It is lost because " } else { " Then " },
-        end,
-        left.map(|left| say![", which leaves ", left]),
-        ".",
-        needed
-    ];
-    let summary = say![headline, acknowledgement, end, list_survivors(steps, session, &trace, &reason)];
+    let end = say![end, left.map(|left| say![", which leaves ", left]), "."];
+    let link = if is_late { ", but " } else { ", and then " };
+    steps.set_headline(say![outcome, ": ", acknowledgement.clause(), link, end.clone()]);
+    let end = say![if is_late { " It is lost because " } else { " Then " }, end, needed];
+    let summary = say![opening, acknowledgement.sentence(), end, list_survivors(steps, session, &trace, &reason)];
     Some(session.world.with_restorable(file, Verdict::LostAcknowledged, summary))
 }
 
@@ -193,16 +192,42 @@ fn explain_unacknowledged(
     Some(say![Statement::quote(session.file_name(file)), end, ". It was never acknowledged."])
 }
 
-/// Lists how the write was acknowledged, and returns a sentence about who had it then.
-fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace) -> Statement {
+/// Which servers had a write when it was acknowledged.
+enum Acknowledgement {
+    ByQuorum(Claim),
+    /// With a clause about its holders.
+    Holding(Statement),
+    Unknown,
+}
+
+impl Acknowledgement {
+    fn sentence(&self) -> Statement {
+        match self {
+            Self::ByQuorum(servers) => say!["It was acknowledged by ", servers.clone(), "."],
+            Self::Holding(holding) => say!["When it was acknowledged, ", holding.clone(), "."],
+            Self::Unknown => say!["It was acknowledged."],
+        }
+    }
+
+    fn clause(&self) -> Statement {
+        match self {
+            Self::ByQuorum(servers) => say!["it was acknowledged by ", servers.clone()],
+            Self::Holding(holding) => say![holding.clone(), " when it was acknowledged"],
+            Self::Unknown => say!["it was acknowledged"],
+        }
+    }
+}
+
+/// Lists how the write was acknowledged.
+fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace) -> Acknowledgement {
     steps.list_all(trace.done);
     if let Some((at, servers)) = quorum_of(session.events(), trace.operation) {
         steps.list(at);
-        return say!["It was acknowledged by ", Claim::Sources { at, servers }, "."];
+        return Acknowledgement::ByQuorum(Claim::Sources { at, servers });
     }
     list_isolation(steps, session, trace);
     steps.list_all(if trace.index == 0 { Some(trace.logged) } else { trace.answered });
-    let Some(at) = trace.answered else { return say!["It was acknowledged."] };
+    let Some(at) = trace.answered else { return Acknowledgement::Unknown };
     let disks = trace.having(Medium::Disk);
     let memory = trace.having(Medium::Memory);
     let holding = match (disks.len(), memory.len()) {
@@ -216,7 +241,7 @@ fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace)
             say![(count == 1).then_some("only "), Claim::WasOnDisks { at, servers: disks }, " had it on disk"]
         }
     };
-    say!["When it was acknowledged, ", holding, "."]
+    Acknowledgement::Holding(holding)
 }
 
 /// Lists why the leader acknowledged the write on its own, if its group had been reduced to it or had replaced it.

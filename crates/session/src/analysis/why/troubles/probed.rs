@@ -111,6 +111,7 @@ impl Kind for Probed {
         }
         let file = row_of(&session.world, name)?.file;
         steps.list_all(session.events().about(Subject::Acknowledged(file)).next_back().map(|done| done.id));
+        steps.set_headline(Statement::quote(&self.sentence));
         let reason = session.ledger_reason(file).1;
         Some(say![Statement::quote(&self.sentence), " ", reason])
     }
