@@ -1,68 +1,18 @@
 //! A lesson's closing task: the student reaches a goal with a few buttons. It isn't graded.
 
-use std::sync::Arc;
-
-use replicarium_engine::sim::{Span, Time};
-use replicarium_scenario::{Condition, Expectation, Scenario, TimedCommand};
+use replicarium_engine::sim::Time;
+use replicarium_scenario::Expectation;
 use replicarium_session::{Fulfilment, Session};
 
-use super::Pause;
-use super::goal::{Goal, GoalResult};
+use super::goal::GoalResult;
 use crate::criteria::check::is_measurement;
 use crate::exercise::fact::hold;
+use crate::exercise::lesson_plan::{Caption, Goal, Practice, PracticeAction};
 
 /// The maximum number of moves in one attempt.
 const MOVES_LIMIT: usize = 30;
-
-/// A task.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Practice {
-    /// What the student is asked to do, in Markdown.
-    pub text: String,
-    /// The cluster.
-    pub scenario: Arc<Scenario>,
-    /// The seed under which it runs.
-    pub seed: u64,
-    /// The buttons.
-    pub actions: Vec<PracticeAction>,
-    /// What must hold after a move.
-    pub goal: Vec<Condition>,
-    /// The message shown when the goal is reached.
-    pub success: String,
-    /// The hint shown on request.
-    pub hint: Option<String>,
-    pub(super) captions: Vec<Caption>,
-    pub(super) titled_goals: Vec<Goal>,
-}
-
-/// Describes a move that doesn't reach the goal.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Caption {
-    /// The short names of the actions that it can follow.
-    pub after: Vec<String>,
-    /// What must hold after the move.
-    pub when: Vec<Condition>,
-    pub text: String,
-}
-
-/// A button of a task.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PracticeAction {
-    /// Its short name.
-    pub id: String,
-    /// The button's label.
-    pub label: String,
-    /// The cluster with which the run restarts, if the button chooses a design.
-    pub design: Option<Arc<Scenario>>,
-    /// Its commands, with times counted from the click.
-    pub commands: Vec<TimedCommand>,
-    /// Where the move waits for the student to give one of its commands. Its time is counted from the click.
-    pub pause: Option<Pause>,
-    /// How long the run continues after the click.
-    pub runs: Span,
-    /// The message shown if the move doesn't reach the goal.
-    pub feedback: Option<String>,
-}
+/// How many sequences of further moves are tried to show that none of them reaches the goal.
+const DEAD_END_LIMIT: usize = 20;
 
 /// A task after some moves.
 #[derive(Clone)]
@@ -84,6 +34,14 @@ pub struct Played {
     /// Whether each goal held at the start, so that the student has to keep it.
     held_at_start: Vec<bool>,
     moves: usize,
+}
+
+/// The result of a search for moves that reach the goal.
+enum Solution<'a> {
+    Found(Vec<&'a PracticeAction>),
+    /// Every sequence of moves was tried.
+    Impossible,
+    Unknown,
 }
 
 impl Practice {
@@ -157,7 +115,7 @@ impl Practice {
             .map(|condition| Expectation { at, because: String::new(), condition: condition.clone() })
             .collect();
         let missed = session.judge(&reported).into_iter().find(|result| result.fulfilment != Fulfilment::Met);
-        missed.map(|result| result.sentence)
+        missed.map(|result| [result.measurement].into_iter().chain(result.goal).collect::<Vec<_>>().join(" "))
     }
 
     pub(crate) fn is_met_in(&self, session: &Session) -> bool {
@@ -167,23 +125,35 @@ impl Practice {
     /// A shortest sequence of moves that reaches the goal, among the first `limit` sequences.
     #[must_use]
     pub fn solve(&self, limit: usize) -> Option<Vec<&PracticeAction>> {
-        let mut queue = std::collections::VecDeque::from([(self.start(), Vec::new())]);
+        if let Solution::Found(moves) = self.search(self.start(), limit) { Some(moves) } else { None }
+    }
+
+    /// Whether every sequence of further moves was tried, and none reaches the goal.
+    #[must_use]
+    pub fn is_dead_end(&self, played: &Played) -> bool {
+        // A design starts the run again.
+        let can_restart = self.actions.iter().any(|action| action.design.is_some());
+        !played.is_solved && !can_restart && matches!(self.search(played.clone(), DEAD_END_LIMIT), Solution::Impossible)
+    }
+
+    fn search(&self, from: Played, limit: usize) -> Solution<'_> {
+        let mut queue = std::collections::VecDeque::from([(from, Vec::new())]);
         let mut tried = 0;
         while let Some((before, moves)) = queue.pop_front() {
             // A design starts the run again, so it can only be the first move of a shortest solution.
             for action in self.actions.iter().filter(|action| action.design.is_none() || moves.is_empty()) {
                 tried += 1;
                 if tried > limit {
-                    return None;
+                    return Solution::Unknown;
                 }
                 let Ok(played) = self.play(&before, action) else { continue };
                 let moves = [moves.as_slice(), &[action]].concat();
                 if played.is_solved {
-                    return Some(moves);
+                    return Solution::Found(moves);
                 }
                 queue.push_back((played, moves));
             }
         }
-        None
+        Solution::Impossible
     }
 }

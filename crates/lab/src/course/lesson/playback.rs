@@ -7,8 +7,9 @@ use replicarium_player::run::{Hidden, Run};
 use replicarium_session::Session;
 use replicarium_table::caption::{Caption, Topic};
 
-use crate::course::rounding::rounded;
 use crate::course::table_details;
+
+const DEAD_END: &str = "No move can reach the goal from here. Start over.";
 
 pub(super) struct Playback {
     pub(super) plan: LessonPlan,
@@ -25,6 +26,8 @@ pub(super) struct Playback {
     move_pause: Option<Pause>,
     /// Why the last action of the task wasn't possible.
     refusal: Option<String>,
+    /// The feedback on the move after which no other could reach the goal.
+    dead_end: Option<String>,
 }
 
 /// The task's feedback after a move.
@@ -63,7 +66,7 @@ impl Playback {
     /// The run at the point where the student makes a prediction.
     pub(super) fn new(exercise: &Exercise) -> Self {
         // The exercise was read from the same text a moment ago.
-        let plan = exercise.lesson_plan().unwrap_or_default();
+        let plan = exercise.plan.clone();
         let mut session = Session::new(&exercise.scenario, exercise.seed);
         session.advance(session.start() + plan.starts_at);
         let mut end = session.clone();
@@ -78,6 +81,7 @@ impl Playback {
             moves: Vec::new(),
             move_pause: None,
             refusal: None,
+            dead_end: None,
         }
     }
 
@@ -150,6 +154,7 @@ impl Playback {
         self.moves.clear();
         self.move_pause = None;
         self.refusal = None;
+        self.dead_end = None;
     }
 
     /// Starts the task, and goes to the end of these earlier moves.
@@ -170,6 +175,9 @@ impl Playback {
         let Some(action) = practice.actions.get(index) else { return };
         match practice.play(before, action) {
             Ok(played) => {
+                if self.dead_end.is_none() && practice.is_dead_end(&played) {
+                    self.dead_end = Some(played.caption.clone().unwrap_or_else(|| DEAD_END.to_owned()));
+                }
                 let mut session = played.session.clone();
                 session.seek(played.began);
                 let title = action.design.is_some().then_some(action.label.as_str());
@@ -248,6 +256,9 @@ impl Playback {
 
     /// What the last move achieved, once it has been shown.
     pub(super) fn outcome(&self) -> Option<Outcome> {
+        if let Some(dead_end) = self.dead_end.as_ref().filter(|_| self.is_move_shown()) {
+            return Some(Outcome::Failed(dead_end.clone()));
+        }
         if let Some(refusal) = &self.refusal {
             return Some(Outcome::NotYet(refusal.clone()));
         }
@@ -259,8 +270,7 @@ impl Playback {
             return Some(Outcome::Solved(practice.success.clone()));
         }
         let action = practice.actions.get((*last)?)?;
-        let mut sentences: Vec<String> = played.caption.iter().cloned().collect();
-        sentences.extend(played.shortfall.as_deref().map(rounded));
+        let sentences: Vec<&str> = played.caption.iter().chain(&played.shortfall).map(String::as_str).collect();
         let reason = if sentences.is_empty() { self.narration()?.text() } else { sentences.join(" ") };
         let has_failed = action.design.is_some() || played.goals.iter().any(|goal| goal.state == GoalState::Missed);
         Some(if has_failed { Outcome::Failed(reason) } else { Outcome::NotYet(reason) })
@@ -355,6 +365,28 @@ mod tests {
         assert_eq!(goal.state, GoalState::Missed);
         assert_eq!(goal.latency.unwrap().as_micros() / 1_000, 400);
         assert!(matches!(playback.outcome(), Some(Outcome::Failed(_))));
+    }
+
+    /// The feedback after these moves in a lesson's task.
+    fn outcome_after(id: &str, moves: &[&str]) -> Outcome {
+        let mut playback = Playback::new(&lessons().into_iter().find(|lesson| lesson.id == id).unwrap());
+        playback.resume_task(&moves.iter().map(|&id| id.to_owned()).collect::<Vec<_>>());
+        playback.outcome().unwrap()
+    }
+
+    #[test]
+    fn a_task_that_can_no_longer_be_solved_keeps_its_advice_to_start_over() {
+        let failed = outcome_after("single-points", &["crash-s2"]);
+        assert!(matches!(&failed, Outcome::Failed(reason) if reason.contains("Start over")), "{failed:?}");
+        assert_eq!(outcome_after("single-points", &["crash-s2", "crash-s1"]), failed);
+        assert!(matches!(outcome_after("single-points", &["crash-s1"]), Outcome::NotYet(_)));
+    }
+
+    #[test]
+    fn a_promotion_is_blamed_for_a_loss_only_if_it_lost_the_write() {
+        let reports_loss = |moves: &[&str]| outcome_after("primary-and-replicas", moves).reason().contains("lost");
+        assert!(reports_loss(&["write", "promote-s3"]));
+        assert!(!reports_loss(&["promote-s3"]) && !reports_loss(&["promote-s2"]));
     }
 
     #[test]
