@@ -63,7 +63,7 @@ test("an attempt that is submitted in the lab is shown the run that fails it", (
   await lab.expect("grade", "data-passed", "false");
   await lab.click("show-data");
   await lab.find("aside");
-  await lab.expectText("caption", "The only copy of draft.txt was on S1, so it was lost when S1 was destroyed.");
+  await lab.expectText("caption", "was lost: only S1 had it on disk when it was acknowledged, and then the disk of S1 was lost.");
   assert.doesNotMatch(await lab.text("caption"), /draft\.txt.*draft\.txt/s, "the loss is reported twice");
   await lab.expectText("grade", "This was a rerun with draft.txt on every server");
   await lab.click("open-lab");

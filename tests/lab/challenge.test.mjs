@@ -59,7 +59,7 @@ test("a write is lost on a phone by stopping at its ack", () => withLab(PHONE, e
   await lab.click("hand-in");
   await lab.expect("grade", "data-passed", "true");
   await lab.expectText("conclusion", "lost");
-  await lab.expectText("grade", "S1 waited for no replica, so only S1 had “Meet at 9”");
+  await lab.expectText("grade", "“Meet at 9” was lost: only S1 had it on disk");
   await lab.assertAccessible();
   await lab.assertFitsWidth();
 }));

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_course::{Ablation, Exercise, Grade, Kind, Submission, grade};
+use replicarium_course::{Ablation, Exercise, Grade, Kind, Submission};
 use replicarium_engine::sim::{Purpose, Stream, Streams};
 use replicarium_scenario::Override;
 
@@ -295,7 +295,7 @@ fn the_marks_of_random_designs_agree_with_the_task() {
         crate::parallel::map(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), |exercise| {
             let mut disagreements = Vec::new();
             for (submission, marks) in designs(&exercise).take(crate::depth::count(3, 60)) {
-                let grade = grade(&exercise, &submission).expect("it can be graded");
+                let grade = exercise.check_try(&submission).expect("it can be graded");
                 assert_eq!(grade.refusal, None);
                 for (id, _) in marks.into_iter().filter(|(id, expected)| *expected == Some(!is_met(&grade, id))) {
                     let settings: Vec<String> = submission.overrides.iter().map(ToString::to_string).collect();
@@ -330,10 +330,10 @@ fn a_zone_that_does_not_exist_is_refused_and_a_crowded_one_fails() {
 
 #[test]
 #[ignore = "slow"]
-fn a_miss_names_the_cause_in_its_own_run() {
+fn a_miss_is_described_by_its_own_run() {
     let design = "set = ['backups[1].zone = B', 'backups[1].every = 60 s', 'backups[1].log_archive = 200 ms']";
     let grade = graded(&current("plan-the-recovery"), design);
-    assert!(is_met(&grade, "loss") && grade.criteria[1].found.contains("has to replay"), "{grade:#?}");
+    assert!(is_met(&grade, "loss") && grade.criteria[1].found.starts_with("The time to recover was"), "{grade:#?}");
     let outage = &graded(&current("eight-nines"), "").criteria[0];
     assert!(outage.found.starts_with("photo.png can spare only 1 of its 5 shards, so 2 disks"), "{outage:?}");
 }
@@ -342,13 +342,10 @@ fn a_miss_names_the_cause_in_its_own_run() {
 fn a_sentence_about_a_rerun_says_so() {
     let exercise = current("miss-the-quorum");
     let grade =
-        grade(&exercise, &Submission::from_exercise(&exercise, exercise.wrong.last())).expect("it can be graded");
+        exercise.check_try(&Submission::from_exercise(&exercise, exercise.wrong.last())).expect("it can be graded");
     let found: Vec<&str> = grade.criteria.iter().map(|one| one.found.as_str()).collect();
-    assert!(found[0].starts_with("In a rerun with read quorum = 1, handoff every = never and"), "{found:?}");
-    assert!(
-        found[1].starts_with("In a rerun with") && found[2].starts_with("In your own run: The read asked"),
-        "{found:?}"
-    );
+    assert!(found[0].contains("This was a rerun with read quorum = 1, handoff every = never and"), "{found:?}");
+    assert!(found[1].contains("This was a rerun with") && !found[2].contains("This was a rerun"), "{found:?}");
 }
 
 #[test]
@@ -363,7 +360,7 @@ fn each_contribution_to_a_success_is_what_grading_without_it_gives() {
             let mut without = submission.clone();
             without.overrides.retain(|one| one.key != contribution.key);
             let missed =
-                grade(&exercise, &without).expect("it can be graded").criteria.into_iter().find(|one| !one.passed);
+                exercise.check_try(&without).expect("it can be graded").criteria.into_iter().find(|one| !one.passed);
             assert_eq!(contribution.missed, missed, "{id}");
         }
     }

@@ -1,6 +1,6 @@
 //! A criterion with a search is met only by a design that the search can't break.
 
-use replicarium_course::{Exercise, Grading, Secret, Submission, grade};
+use replicarium_course::{Exercise, Grading, Secret, Submission};
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::ledger::Verdict;
 
@@ -44,7 +44,7 @@ fn a_design_that_the_search_breaks_fails_with_the_shortest_run() {
     while grading.step().expect("it can be graded").is_some() {}
     let (_, run) = grading.take_counterexamples().pop().expect("a failing run");
     let found = &grading.finish().criteria[0];
-    assert!(found.found.starts_with("S1 waited for no replica, so only S1 had notes.txt v3"), "{found:?}");
+    assert!(found.found.starts_with("notes.txt v3 was lost: only S1 had it on disk"), "{found:?}");
     assert!(found.found.contains(". With 1 fault, an acknowledged write to notes.txt is lost."), "{found:?}");
     assert_eq!(run.session.ledger().rows[0].verdict, Verdict::LostAcknowledged);
     let commands = &run.session.scenario().plan;
@@ -112,7 +112,7 @@ fn the_search_cannot_break_the_only_passing_design_for_quorums() {
     let search = "search = { kinds = ['crash', 'partition'], faults = 4, schedules = 600 }\n[[solution]]";
     let text = current("size-the-quorums").source.replacen("\n[[solution]]", search, 1);
     let exercise = Exercise::parse("size-the-quorums.toml", &text).expect("it parses");
-    let of = |trial| grade(&exercise, &Submission::from_exercise(&exercise, trial)).expect("it is graded");
+    let of = |trial| exercise.check_try(&Submission::from_exercise(&exercise, trial)).expect("it is graded");
     let solved = of(exercise.solutions.first());
     assert!(solved.passed && solved.criteria[3].found.contains("600 schedules"), "{solved:?}");
     let broken = of(exercise.wrong.iter().find(|trial| trial.misses == [solved.criteria[3].id.as_str()]));

@@ -8,6 +8,8 @@ mod analyses;
 mod evidence;
 mod experiments;
 mod falsified;
+#[cfg(all(feature = "course", not(target_arch = "wasm32")))]
+mod student;
 mod systems;
 mod truth;
 mod why;

@@ -110,7 +110,9 @@ impl Exercise {
 
     fn is_passed_by(&self, overrides: &[Override]) -> bool {
         let submission = Submission { overrides: overrides.to_vec(), ..Submission::new(self) };
-        let Ok(mut grading) = Grading::new(self, &submission, &Secret::default()) else { return false };
+        let Ok(mut grading) = Grading::new(self, &submission, &Secret::default()).map(Grading::without_causes) else {
+            return false;
+        };
         while grading.first_missed().is_none() && grading.step().is_ok_and(|progress| progress.is_some()) {}
         let grade = grading.finish();
         grade.criteria.iter().take(self.criteria.len()).filter(|one| one.passed).count() == self.criteria.len()

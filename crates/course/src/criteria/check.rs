@@ -6,19 +6,20 @@ use std::sync::Arc;
 use replicarium_engine::notation::exact;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Condition, Counted, Expectation, Override, Scenario, TimedCommand};
-use replicarium_session::analysis::{Audit, AuditFindings, Finding, Harm, HarmDone, Progress};
-use replicarium_session::{Fulfilment, Session};
+use replicarium_session::analysis::{self, Audit, AuditFindings, Harm, HarmDone, Progress};
+use replicarium_session::{ExpectationResult, Fulfilment, Session};
 
 use crate::criteria::fault_search::FaultSearch;
-use crate::criteria::key_moment::{finding, is_about_nines};
-use crate::criteria::result::{Counterexample, CriterionResult};
-use crate::criteria::rubric::CriterionRules;
-use crate::criteria::tolerance::{Tolerance, ToleranceCheck};
+use crate::criteria::finding::{Basis, Finding, Remark};
+use crate::criteria::key_moment::is_about_nines;
+use crate::criteria::result::{CriterionResult, Outcome};
+use crate::criteria::tolerance::ToleranceCheck;
 use crate::criteria::{cause, evidence, fault_times, narration};
 use crate::error::ExerciseError;
 use crate::exercise::attempt::{Attempt, Running};
 use crate::exercise::criterion::{Audited, Criterion, KEPT, Seeds};
 use crate::exercise::depth::Depth;
+use crate::exercise::tolerance::Tolerance;
 use crate::exercise::{Exercise, Kind};
 
 /// The check of one criterion, in progress.
@@ -35,7 +36,7 @@ pub(crate) struct CriterionCheck {
     /// The search, until it has ended. It comes first, because its failing run is the shortest.
     search: Option<FaultSearch>,
     /// What the search tried, if it found no failure.
-    search_summary: Option<String>,
+    search_summary: Finding,
     seeds: Vec<u64>,
     /// How many of the seeds are public. Feedback must not name the others.
     public_seeds: usize,
@@ -43,7 +44,9 @@ pub(crate) struct CriterionCheck {
     done: usize,
     stage: Option<Stage>,
     /// What held in the first case, or at the worst moment of a restore.
-    observed: Vec<String>,
+    observed: Vec<Remark>,
+    /// The first run of an attack that has met the criterion.
+    success: Option<Outcome>,
     /// The longest loss or restore so far, and the time of that case's first command.
     worst: Option<(Span, Span)>,
 }
@@ -60,7 +63,6 @@ impl CriterionCheck {
     /// Starts checking an attempt.
     pub fn new(
         criterion: &Criterion,
-        rules: &CriterionRules,
         exercise: &Exercise,
         (overrides, commands): (&[Override], &[TimedCommand]),
         secret: &[u64],
@@ -69,15 +71,15 @@ impl CriterionCheck {
         let overrides = [overrides, &criterion.overrides].concat();
         let scenario = exercise.varied(&overrides)?;
         let seed = exercise.grading_seed();
-        let search = rules.search.clone().map(|settings| FaultSearch::new(&scenario, seed, commands, settings));
+        let search = criterion.search.clone().map(|settings| FaultSearch::new(&scenario, seed, commands, settings));
         let mut moments = vec![(criterion.clone(), Arc::clone(&scenario))];
         let longer = |delay| {
             let until = Override { key: "until".to_owned(), value: exact(scenario.until + delay) };
             exercise.varied(&[overrides.as_slice(), &[until]].concat())
         };
         let cycle = fault_times::cycle(&scenario);
-        let mut delays = fault_times::even(cycle, rules.moments.unwrap_or(1));
-        if rules.worst_moment {
+        let mut delays = fault_times::even(cycle, criterion.moments);
+        if criterion.worst_moment {
             delays = fault_times::with_critical(
                 delays,
                 criterion,
@@ -91,17 +93,18 @@ impl CriterionCheck {
         Ok(Self {
             moments,
             commands: commands.to_vec(),
-            tolerance: rules.tolerance.clone(),
-            depth: rules.depth,
+            tolerance: criterion.tolerance.clone(),
+            depth: criterion.depth,
             is_break: exercise.kind == Kind::Break,
             hides_goal,
             search,
-            search_summary: None,
+            search_summary: Finding::default(),
             seeds: criterion.seeds(seed, secret),
             public_seeds: criterion.seeds(seed, &[]).len(),
             done: 0,
             stage: None,
             observed: Vec::new(),
+            success: None,
             worst: None,
         })
     }
@@ -110,7 +113,7 @@ impl CriterionCheck {
     pub fn step(&mut self) -> Option<CriterionResult> {
         if let Some(search) = self.search.take() {
             match search.step() {
-                FaultSearch::Ended(CriterionResult::Met(sentence)) => self.search_summary = Some(sentence),
+                FaultSearch::Ended(result) if result.is_met => self.search_summary = result.finding,
                 FaultSearch::Ended(missed) => return Some(missed),
                 open => self.search = Some(open),
             }
@@ -130,10 +133,14 @@ impl CriterionCheck {
                     (Vec::new(), Some(Stage::Running(running)))
                 } else {
                     let attempt = running.finish();
-                    let sentences = match criterion.judge(&attempt, self.is_break, self.hides_goal) {
+                    let sentences = match criterion.judge(&attempt, &self.commands, self.hides_goal) {
                         Ok(sentences) => sentences,
                         Err(missed) => return Some(self.name_case(missed, seed)),
                     };
+                    if self.is_break && self.done == 0 {
+                        self.success =
+                            criterion.main_expectation().map(|main| criterion.outcome(&attempt.session, main));
+                    }
                     if self.moments.len() > 1
                         && let Some(span) = fault_times::measure(criterion, &attempt.session)
                         && self.worst.is_none_or(|(worst, _)| span > worst)
@@ -153,23 +160,25 @@ impl CriterionCheck {
             }
             Stage::ToleranceCheck(mut check, attempt) => match check.step() {
                 None => (Vec::new(), Some(Stage::ToleranceCheck(check, attempt))),
-                Some(CriterionResult::Met(sentence)) => (vec![sentence], audit(&attempt)),
+                Some(result) if result.is_met => (result.finding.remarks().cloned().collect(), audit(&attempt)),
                 Some(missed) => return Some(self.name_case(missed, seed)),
             },
             Stage::Auditing(mut audit, session) => {
                 let audited = criterion.audit.as_ref()?;
                 if audit.go_on(|| false).is_some() {
                     (Vec::new(), Some(Stage::Auditing(audit, session)))
-                } else if let Some((finding, done)) = harm_found(&audit.finish(), &audited.harms, audited.own_links) {
-                    let session = match audit.writes_in_flight(&finding) {
-                        Some(writes) => evidence::run_with_lost_write(*session, &finding.faults, &writes),
-                        None => evidence::run_with_harm(*session, &finding.faults, &done),
-                    };
-                    let found = cause::followed_by(cause::of_harm(&session, &done), &finding.sentence);
-                    let run = Some(Box::new(Counterexample { session, from: audited.at }));
-                    return Some(self.name_case(CriterionResult::Missed(found, run), seed));
                 } else {
-                    (vec![audited.sentence()], None)
+                    let findings = audit.finish();
+                    if let Some((finding, done)) = harm_found(&findings, &audited.harms, audited.own_links) {
+                        let session = match audit.writes_in_flight(&finding) {
+                            Some(writes) => evidence::run_with_lost_write(*session, &finding.faults, &writes),
+                            None => evidence::run_with_harm(*session, &finding.faults, &done),
+                        };
+                        let missed = CriterionResult::missed_because(finding.sentence)
+                            .with_outcome(Outcome::from_harm(&session, &done));
+                        return Some(self.name_case(missed.in_run(session, audited.at), seed));
+                    }
+                    (vec![Remark::check(audited.all_clear(&findings))], None)
                 }
             }
         };
@@ -185,46 +194,46 @@ impl CriterionCheck {
         self.search.as_ref()?.progress()
     }
 
-    fn met(&self) -> CriterionResult {
+    fn met(&mut self) -> CriterionResult {
         let (criterion, _) = &self.moments[0];
-        let (all, first) = match (self.seeds.as_slice(), self.moments.len()) {
-            ([], _) => return CriterionResult::Missed("The criterion has no seed to check.".to_owned(), None),
-            ([_], 1) => (String::new(), String::new()),
-            ([_], count) => {
-                let which =
-                    self.worst.map_or_else(|| "first".to_owned(), |(_, at)| format!("worst, {}", Time::ZERO + at));
-                (format!("It holds at all {count} moments tried."), format!("At the {which}:"))
+        let worst = self.worst.map(|(_, at)| Time::ZERO + at);
+        let summary = match (self.seeds.len(), self.moments.len()) {
+            (0, _) => return CriterionResult::missed_because("The criterion has no seed to check."),
+            (1, 1) => None,
+            (1, count) => {
+                let which = worst.map_or_else(|| "first".to_owned(), |at| format!("worst, {at}"));
+                Some((format!("It holds at all {count} moments tried."), format!("At the {which}:")))
             }
-            _ => {
-                let which = if self.worst.is_some() { "Here is the worst." } else { "Here is the first." };
-                (format!("The goal was met in all {} random runs.", self.seeds.len()), which.to_owned())
+            (count, _) => {
+                let which = if worst.is_some() { "worst" } else { "first" };
+                Some((format!("The goal was met in all {count} random runs."), format!("Here is the {which}.")))
             }
         };
         let has_figure = criterion.expectations.iter().any(|expectation| is_measurement(&expectation.condition));
-        let mut parts = vec![all.as_str()];
-        if all.is_empty() || has_figure {
-            parts.push(&first);
-            parts.extend(self.observed.iter().map(String::as_str));
-        }
-        parts.extend(self.search_summary.as_deref());
-        CriterionResult::Met(parts.join(" ").trim().to_owned())
+        let observed = std::mem::take(&mut self.observed);
+        let remarks = match summary {
+            None => observed,
+            Some((all, which)) if has_figure => [vec![Remark::check(all), Remark::check(which)], observed].concat(),
+            Some((all, _)) => vec![Remark::check(all)],
+        };
+        let finding = remarks.into_iter().chain(self.search_summary.remarks().cloned()).collect();
+        CriterionResult::met(finding).with_outcome(self.success.take())
     }
 
     /// Says in which case a criterion was missed, if it has several.
-    fn name_case(&self, result: CriterionResult, seed: u64) -> CriterionResult {
-        let CriterionResult::Missed(mut found, run) = result else { return result };
+    fn name_case(&self, mut missed: CriterionResult, seed: u64) -> CriterionResult {
+        let details = &mut missed.finding.details;
         if self.moments.len() > 1 {
             let (criterion, _) = &self.moments[self.done % self.moments.len()];
-            found = format!("{found} The failure came at {}.", Time::ZERO + criterion.begins_at());
+            details.push(Remark::check(format!("The failure came at {}.", Time::ZERO + criterion.begins_at())));
         }
-        let found = match self.seeds.len() {
-            0 | 1 => found,
-            _ if self.done / self.moments.len() >= self.public_seeds => {
-                format!("{found} This was a random run with a secret seed.")
-            }
-            _ => format!("{found} This was the random run with seed {seed}."),
-        };
-        CriterionResult::Missed(found, run)
+        missed.is_secret = self.done / self.moments.len() >= self.public_seeds;
+        if missed.is_secret {
+            details.push(Remark::check("This was a random run with a secret seed."));
+        } else if self.seeds.len() > 1 {
+            details.push(Remark::check(format!("This was the random run with seed {seed}.")));
+        }
+        missed
     }
 }
 
@@ -246,48 +255,66 @@ pub fn is_measurement(condition: &Condition) -> bool {
 }
 
 impl Criterion {
-    /// Describes everything that holds in a run, or else the first thing that fails, with its cause.
-    fn judge(
-        &self,
-        attempt: &Attempt,
-        explains_success: bool,
-        hides_goal: bool,
-    ) -> Result<Vec<String>, CriterionResult> {
+    /// Describes everything that holds in a run, or else the first thing that fails. `own` are the learner's commands.
+    fn judge(&self, attempt: &Attempt, own: &[TimedCommand], hides_goal: bool) -> Result<Vec<Remark>, CriterionResult> {
         let session = &attempt.session;
-        let run = || Some(Box::new(Counterexample { session: session.clone(), from: self.begins_at() }));
+        let in_run = |missed: CriterionResult| missed.in_run(session.clone(), self.begins_at());
         if let Some(full) = attempt.full {
-            return Err(CriterionResult::Missed(format!("The run stopped early: {full}."), run()));
+            return Err(in_run(CriterionResult::missed_because(format!("The run stopped early: {full}."))));
         }
         if let Some(error) = narration::code_error(session) {
-            return Err(narration::narrate(CriterionResult::Missed(error.sentence.clone(), run()), None));
+            let mut missed = in_run(CriterionResult::missed_because(&error.sentence));
+            narration::narrate(&mut missed, None);
+            return Err(missed);
         }
-        let mut sentences: Vec<String> = Vec::new();
-        for (expectation, result) in self.expectations.iter().zip(session.judge(&self.expectations)) {
-            let found = finding(session, expectation, &result, hides_goal);
-            if result.fulfilment != Fulfilment::Met {
-                return Err(narration::narrate(missed(session, expectation, found, run()), Some(expectation)));
+        let mut remarks = Vec::new();
+        for (index, result) in session.judge(&self.expectations).into_iter().enumerate() {
+            let expectation = &self.expectations[index];
+            let is_met = result.fulfilment == Fulfilment::Met;
+            let measured = measured(expectation, result, hides_goal);
+            if !is_met {
+                let mut finding: Finding = measured.collect();
+                finding.headline.extend(late_fault(own, expectation));
+                return Err(self.missed(session, index, finding));
             }
-            sentences.push(found);
-        }
-        if explains_success && let Some(main) = self.main_expectation() {
-            sentences[0] = cause::explained(session, main, &sentences[0]);
+            remarks.extend(measured);
         }
         if self.invariants {
             if let Some(violation) = session.violations().first() {
-                return Err(CriterionResult::Missed(
-                    format!("An invariant was broken: {}.", violation.sentence),
-                    run(),
-                ));
+                let sentence = format!("An invariant was broken: {}.", violation.sentence);
+                return Err(in_run(CriterionResult::missed_because(sentence)));
             }
-            sentences.push("Every invariant held.".to_owned());
+            remarks.push(Remark::check("Every invariant held."));
         }
-        Ok(sentences)
+        Ok(remarks)
     }
 
-    /// The first expectation, or the last of its kind, since those before it usually lead up to that one.
-    fn main_expectation(&self) -> Option<&Expectation> {
+    /// The result for a run that has failed the expectation at this index.
+    fn missed(&self, session: &Session, index: usize, mut finding: Finding) -> CriterionResult {
+        match &self.expectations[index].condition {
+            condition if is_about_nines(condition) => {
+                let Some((loss, sentence)) = evidence::run_with_loss(session.clone()) else {
+                    return CriterionResult::missed(finding);
+                };
+                finding.lead_with(Remark::check(sentence));
+                CriterionResult::missed(finding).in_run(loss, session.now().since(session.start()))
+            }
+            // Watching a run would not explain a price.
+            Condition::Count { counted: Counted::DollarsPerTerabyte, .. } => CriterionResult::missed(finding),
+            _ => CriterionResult::missed(finding)
+                .with_outcome(Some(self.outcome(session, index)))
+                .in_run(session.clone(), self.begins_at()),
+        }
+    }
+
+    fn outcome(&self, run: &Session, deciding: usize) -> Outcome {
+        Outcome::Expectations { run: run.clone(), all: self.expectations.clone(), deciding }
+    }
+
+    /// The index of the last expectation of the same kind as the first, since those before it usually lead up to it.
+    fn main_expectation(&self) -> Option<usize> {
         let kind = discriminant(&self.expectations.first()?.condition);
-        self.expectations.iter().rfind(|expectation| discriminant(&expectation.condition) == kind)
+        self.expectations.iter().rposition(|expectation| discriminant(&expectation.condition) == kind)
     }
 
     /// The seeds under which it is checked: its own range and the secret seeds, or else the exercise's one seed.
@@ -303,42 +330,40 @@ impl Criterion {
     }
 }
 
-/// An expectation that failed, with its cause and the run that shows it.
-fn missed(
-    session: &Session,
+/// What was measured, and the goal unless it `hides_goal`.
+fn measured(
     expectation: &Expectation,
-    found: String,
-    run: Option<Box<Counterexample>>,
-) -> CriterionResult {
-    if is_about_nines(&expectation.condition) {
-        let from = session.now().since(session.start());
-        return match evidence::run_with_loss(session.clone()) {
-            Some((session, loss)) => {
-                CriterionResult::Missed(format!("{loss} {found}"), Some(Box::new(Counterexample { session, from })))
-            }
-            None => CriterionResult::Missed(found, None),
-        };
-    }
-    // Watching a run would not explain a price.
-    let is_price = matches!(expectation.condition, Condition::Count { counted: Counted::DollarsPerTerabyte, .. });
-    CriterionResult::Missed(cause::explained(session, expectation, &found), run.filter(|_| !is_price))
+    result: ExpectationResult,
+    hides_goal: bool,
+) -> impl Iterator<Item = Remark> + use<> {
+    // The number of servers that a design needs is the answer to its challenge.
+    let is_answer = matches!(expectation.condition, Condition::Count { counted: Counted::Servers, .. });
+    let goal = result.goal.filter(|_| !hides_goal && !is_answer).map(Remark::check);
+    [Remark { sentence: result.measurement, basis: Basis::Measurement }].into_iter().chain(goal)
+}
+
+/// A remark on the learner's first fault, if that came only after an expectation was checked.
+fn late_fault(own: &[TimedCommand], expectation: &Expectation) -> Option<Remark> {
+    let first = own.iter().filter(|timed| timed.command.is_fault()).min_by_key(|timed| timed.at)?;
+    let is_late = first.at > Time::ZERO + expectation.at;
+    is_late.then(|| Remark::check(format!("That was before your first fault, {}.", cause::quoted_command(first))))
 }
 
 impl Audited {
-    fn sentence(&self) -> String {
+    fn all_clear(&self, findings: &AuditFindings) -> String {
         let faults = if self.pairs { "No fault and no pair of faults" } else { "No single fault" };
         let harms: Vec<&str> = self.harms.iter().map(|harm| harm_phrase(*harm)).collect();
-        format!("{faults} {}.", harms.join(" or "))
+        findings.scope.all_clear(&format!("{faults} {}", harms.join(" or ")))
     }
 }
 
 /// The first of these harms that an audit found, with its finding. Cutting a client's own link counts only with
 /// `own_links`, because it says nothing about the cluster.
-fn harm_found(report: &AuditFindings, harms: &[Harm], own_links: bool) -> Option<(Finding, HarmDone)> {
+fn harm_found(report: &AuditFindings, harms: &[Harm], own_links: bool) -> Option<(analysis::Finding, HarmDone)> {
     let is_relevant = |done: &HarmDone| harms.contains(&done.harm) && (own_links || done.client.is_none());
     if let Some(done) = report.already.iter().find(|done| is_relevant(done)) {
         let sentence = format!("Even without a fault, the cluster {}.", done.describe());
-        return Some((Finding { faults: Vec::new(), harms: vec![done.clone()], sentence }, done.clone()));
+        return Some((analysis::Finding { faults: Vec::new(), harms: vec![done.clone()], sentence }, done.clone()));
     }
     report.findings.iter().find_map(|finding| {
         let done = finding.harms.iter().find(|done| is_relevant(done))?;

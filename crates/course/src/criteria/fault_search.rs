@@ -8,8 +8,8 @@ use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::analysis::{Coverage, Progress, Search, SearchError, SearchFault, SearchGoal, SearchSettings};
 
-use crate::criteria::cause;
-use crate::criteria::result::{Counterexample, CriterionResult};
+use crate::criteria::finding::{Finding, Remark};
+use crate::criteria::result::{CriterionResult, Outcome};
 use crate::exercise::attempt::Running;
 use crate::format::form::SearchForm;
 
@@ -48,12 +48,10 @@ fn named<T: Copy>(field: &str, words: &[String], all: &[T], name: fn(T) -> &'sta
 }
 
 /// A larger cluster has more single faults, so a budget that suits the solution may be too small for a submission.
-fn with_untried(sentence: String, Coverage { singles, singles_total, .. }: &Coverage) -> String {
-    if singles < singles_total {
-        format!("{sentence} The search tried only some of the moments at which one fault can strike.")
-    } else {
-        sentence
-    }
+fn all_clear(coverage: &Coverage) -> Finding {
+    let untried = (coverage.singles < coverage.singles_total)
+        .then(|| Remark::check("The search tried only some of the moments at which one fault can strike."));
+    [Remark::check(coverage.all_clear())].into_iter().chain(untried).collect()
 }
 
 /// A search in progress.
@@ -71,7 +69,7 @@ pub(crate) enum FaultSearch {
 pub(crate) struct Failure {
     goal: SearchGoal,
     file: String,
-    sentence: String,
+    finding: Finding,
     /// The time of its first fault.
     from: Span,
 }
@@ -90,7 +88,7 @@ impl FaultSearch {
     /// Does one slice of work.
     pub fn step(self) -> Self {
         self.try_step().unwrap_or_else(|error| {
-            Self::Ended(CriterionResult::Missed(format!("The design could not be searched: {error}."), None))
+            Self::Ended(CriterionResult::missed_because(format!("The design could not be searched: {error}.")))
         })
     }
 
@@ -109,30 +107,24 @@ impl FaultSearch {
                 }
                 let result = search.finish()?;
                 let Some(found) = result.counterexample else {
-                    // The bound is about destroying any disks, which is not what the criterion asks.
-                    let bound = result.coverage.bound_sentence().map(|bound| format!(" {bound}"));
-                    let sentence = result.sentence.replacen(&bound.unwrap_or_default(), "", 1);
-                    return Ok(Self::Ended(CriterionResult::Met(with_untried(sentence, &result.coverage))));
+                    return Ok(Self::Ended(CriterionResult::met(all_clear(&result.coverage))));
                 };
                 let times = found.scenario.plan.iter().map(|timed| timed.at.since(Time::ZERO));
                 let from = times.filter(|time| *time >= began).min().unwrap_or(began);
                 let running = Running::new(&found.scenario, found.scenario.seed, &[]);
-                // The explanation may begin with what the sentence has already said.
-                let is_repeated = |(first, _): &(&str, &str)| {
-                    first.ends_with(" was lost") || found.sentence.to_lowercase().contains(&first.to_lowercase())
-                };
-                let why = found.why.split_once(". ").filter(is_repeated).map_or(found.why.as_str(), |(_, rest)| rest);
-                let sentence = format!("{} {why}", found.sentence);
-                Self::Replaying(Box::new(running), Failure { goal: found.goal, file: found.file, sentence, from })
+                let mut finding = Finding::from_iter([Remark::check(found.sentence)]);
+                // A loss is left to *why*, which tests its causes.
+                finding.headline.extend((found.goal != SearchGoal::LostWrite).then(|| Remark::check(found.why)));
+                Self::Replaying(Box::new(running), Failure { goal: found.goal, file: found.file, finding, from })
             }
             Self::Replaying(mut running, failure) => {
                 if running.step() {
                     return Ok(Self::Replaying(running, failure));
                 }
-                let Failure { goal, file, sentence, from } = failure;
+                let Failure { goal, file, finding, from } = failure;
                 let session = running.finish().session;
-                let sentence = cause::followed_by(cause::of_search(&session, goal, &file), &sentence);
-                Self::Ended(CriterionResult::Missed(sentence, Some(Box::new(Counterexample { session, from }))))
+                let loss = Outcome::from_loss(&session, &file).filter(|_| goal == SearchGoal::LostWrite);
+                Self::Ended(CriterionResult::missed(finding).with_outcome(loss).in_run(session, from))
             }
             ended @ Self::Ended(_) => ended,
         })

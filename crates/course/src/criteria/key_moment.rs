@@ -27,47 +27,23 @@ impl Exercise {
 }
 
 impl Criterion {
-    /// The moment at which a finished run came to miss or to meet this criterion, and what is true then. `None` if
-    /// neither an expectation nor an invariant decides it.
+    /// The moment at which a finished run came to miss or to meet this criterion. `None` if neither an expectation nor
+    /// an invariant decides it.
     #[must_use]
-    pub fn deciding_moment(&self, session: &Session) -> Option<(Span, String)> {
+    pub fn deciding_moment(&self, session: &Session) -> Option<Span> {
         let results = session.judge(&self.expectations);
         let judged = || self.expectations.iter().zip(&results);
         let missed = judged().find(|(_, result)| result.fulfilment == Fulfilment::Failed);
         let violation = if self.invariants { session.violations().first() } else { None };
-        let (at, expectation) = match (missed, violation) {
-            (Some((expectation, _)), _) if is_about_nines(&expectation.condition) => return None,
-            (Some((expectation, result)), _) => (settled_at(session, expectation, result), expectation),
-            (None, Some(violation)) => {
-                let sentence = session.named(format!("An invariant is violated: {}.", violation.sentence));
-                return Some((violation.at.since(session.start()), sentence));
-            }
+        match (missed, violation) {
+            (Some((expectation, _)), _) if is_about_nines(&expectation.condition) => None,
+            (Some((expectation, result)), _) => Some(settled_at(session, expectation, result)),
+            (None, Some(violation)) => Some(violation.at.since(session.start())),
             (None, None) => judged()
                 .filter(|(_, result)| result.fulfilment == Fulfilment::Met)
-                .map(|(expectation, result)| (settled_at(session, expectation, result), expectation))
-                .max_by_key(|(at, _)| *at)?,
-        };
-        let mut then = session.clone();
-        let result = judge_at(&mut then, expectation, at)?;
-        Some((at, finding(&then, &Expectation { at, ..expectation.clone() }, &result, false)))
-    }
-}
-
-/// What was observed, and the goal unless it `hides_goal`.
-pub(crate) fn finding(
-    session: &Session,
-    expectation: &Expectation,
-    result: &ExpectationResult,
-    hides_goal: bool,
-) -> String {
-    // The number of servers that a design needs is the answer to its challenge.
-    let is_answer = matches!(expectation.condition, Condition::Count { counted: Counted::Servers, .. });
-    let found =
-        if hides_goal || is_answer { session.observation(expectation, result) } else { result.sentence.clone() };
-    if matches!(expectation.condition, Condition::Copies { .. }) && session.description().splits_files() {
-        found.replace("fresh copies", "current shards").replace("fresh copy", "current shard")
-    } else {
-        found
+                .map(|(expectation, result)| settled_at(session, expectation, result))
+                .max(),
+        }
     }
 }
 

@@ -5,9 +5,12 @@ pub(crate) mod check;
 pub(crate) mod evidence;
 pub(crate) mod fault_search;
 pub(crate) mod fault_times;
+pub(crate) mod finding;
 pub(crate) mod key_moment;
 pub(crate) mod narration;
 pub(crate) mod result;
-pub(crate) mod rubric;
+#[cfg(feature = "built-in")]
+#[cfg(test)]
+mod tests;
 pub(crate) mod tolerance;
 pub(crate) mod withstood;

@@ -2,12 +2,11 @@
 
 use replicarium_consistency::Verdict;
 use replicarium_engine::check::Violation;
-use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::world::EventKind;
+use replicarium_engine::sim::{OperationId, Span, Time};
+use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{Condition, Expectation};
-use replicarium_session::Session;
+use replicarium_session::{Session, Witness};
 
-use crate::criteria::cause;
 use crate::criteria::result::CriterionResult;
 
 /// How much of the run is shown before an error in the code.
@@ -27,8 +26,8 @@ pub(crate) fn serves_no_write(session: &Session) -> bool {
 }
 
 /// Adds steps to the result if the run is of a learner's own code. Without an expectation, the code has failed.
-pub(crate) fn narrate(mut result: CriterionResult, expectation: Option<&Expectation>) -> CriterionResult {
-    if let CriterionResult::Missed(found, Some(run)) = &mut result
+pub(crate) fn narrate(result: &mut CriterionResult, expectation: Option<&Expectation>) {
+    if let Some(run) = &mut result.counterexample
         && run.session.settings().needs_interpreter()
     {
         let session = &run.session;
@@ -39,11 +38,22 @@ pub(crate) fn narrate(mut result: CriterionResult, expectation: Option<&Expectat
             }
         };
         let end = expectation.map_or(session.now(), |expectation| session.start() + expectation.at);
-        if let Some(narrated) = session.retold(times.unwrap_or((session.start(), end)), found) {
+        if let Some(narrated) = session.retold(times.unwrap_or((session.start(), end)), &result.finding.to_string()) {
             run.session = narrated;
         }
     }
-    result
+}
+
+/// The operation that an event ends.
+pub(crate) fn ended_operation(event: &Event) -> Option<OperationId> {
+    match event.kind {
+        EventKind::OperationDone { operation, .. }
+        | EventKind::OperationFound { operation, .. }
+        | EventKind::OperationServed { operation, .. }
+        | EventKind::OperationRefused { operation, .. }
+        | EventKind::OperationUnknown { operation, .. } => Some(operation),
+        _ => None,
+    }
 }
 
 /// From the start of the first operation that decides an expectation to the end of the last. None if the whole run does.
@@ -62,9 +72,14 @@ fn deciding_times(session: &Session, expectation: &Expectation) -> Option<(Time,
         return times.clone().min().zip(times.max());
     }
     let events = || session.events().within(session.start(), end).iter();
-    let failed = events().filter_map(|event| Some((cause::failed_operation(&event)?, event.at))).last();
-    let (deciding, ended) = cause::excess_ack(session, &expectation.condition).or(failed)?;
+    let is_failure =
+        |event: &Event| matches!(event.kind, EventKind::OperationRefused { .. } | EventKind::OperationUnknown { .. });
+    let ended = match (&expectation.condition, session.witness(&expectation.condition)) {
+        (Condition::Acknowledged { .. }, Some(Witness::Event(write))) => write,
+        _ => events().rfind(is_failure)?,
+    };
+    let deciding = ended_operation(&ended)?;
     let started = events()
         .find(|event| matches!(event.kind, EventKind::OperationStarted { operation, .. } if operation == deciding))?;
-    Some((started.at, ended))
+    Some((started.at, ended.at))
 }

@@ -1,53 +1,27 @@
-//! A criterion's `tolerates`: the design must survive the failure of any N servers or zones at once.
+//! Checks a criterion's `tolerates`.
 
 use std::ops::ControlFlow;
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ClientId, Content, ServerId, Span, ZoneId};
 use replicarium_engine::text::listed;
-use replicarium_engine::world::ledger::ServiceVerdict;
-use replicarium_engine::world::{Command, Duty, FileRequest, OutcomeView, ServerStatus};
+use replicarium_engine::world::{Command, FileRequest, OutcomeView, ServerStatus};
 use replicarium_scenario::embedding::Problem;
 use replicarium_session::Session;
 use replicarium_session::analysis::{AuditCase, Fault, Harm, HarmDone, Mechanism};
 
-use crate::criteria::result::{Counterexample, CriterionResult};
-use crate::criteria::{cause, evidence};
+use crate::criteria::evidence;
+use crate::criteria::finding::{Finding, Remark};
+use crate::criteria::result::{CriterionResult, Outcome};
 use crate::exercise::criterion::harms;
 use crate::exercise::depth::Depth;
+use crate::exercise::tolerance::{AfterWrite, Tolerance};
 use crate::format::form::ToleratesForm;
 
 /// The most sets of servers or zones that are tried.
 const CASES_LIMIT: usize = 500;
 /// How long a write may take during an outage.
 const WRITE_LIMIT: Span = Span::from_millis(2_000);
-
-/// The failures that a design must tolerate.
-#[derive(Clone, Debug)]
-pub(crate) struct Tolerance {
-    count: usize,
-    is_of_zones: bool,
-    loses_disks: bool,
-    after_write: Option<AfterWrite>,
-    harms: Vec<Harm>,
-    /// When the failures happen, counted from when the learner enters.
-    pub at: Span,
-}
-
-/// How the last write before the failure is made to reach as few other servers as the design allows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum AfterWrite {
-    WithLag(Span),
-    DuringOutage,
-}
-
-impl Tolerance {
-    pub(crate) fn set_depth(&mut self, depth: Depth) {
-        if let Some(AfterWrite::WithLag(lag)) = &mut self.after_write {
-            *lag = depth.lag();
-        }
-    }
-}
 
 impl ToleratesForm {
     pub(crate) fn tolerance(&self, field: &str, until: Span) -> Result<Tolerance, Problem> {
@@ -105,9 +79,11 @@ impl ToleranceCheck {
         let tolerance = &self.tolerance;
         if self.failures.len() > CASES_LIMIT {
             let sentence = format!("The design has more than {CASES_LIMIT} such failures, which are too many to try.");
-            return Some(CriterionResult::Missed(sentence, None));
+            return Some(CriterionResult::missed_because(sentence));
         }
-        let Some(failure) = self.failures.get(self.done) else { return Some(CriterionResult::Met(self.success())) };
+        let Some(failure) = self.failures.get(self.done) else {
+            return Some(CriterionResult::met(Finding::from_iter([Remark::check(self.success())])));
+        };
         let (case, before) = self.case.get_or_insert_with(|| {
             let (before, is_withheld) = tolerance.prepared(&self.session, &failure.servers);
             if is_withheld && self.withheld.is_none() {
@@ -117,7 +93,7 @@ impl ToleranceCheck {
         });
         let ControlFlow::Break(harms) = case.step() else { return None };
         let Some(harms) = harms else {
-            return Some(CriterionResult::Missed(format!("{} can't fail here.", failure.name), None));
+            return Some(CriterionResult::missed_because(format!("{} can't fail here.", failure.name)));
         };
         if let Some(done) = tolerance.forbidden(&harms, before.ledger().rows.len()) {
             let session = evidence::run_with_harm(before.clone(), &tolerance.faults(failure, before), &done);
@@ -128,13 +104,17 @@ impl ToleranceCheck {
                 Some(AfterWrite::WithLag(_)) => " while the other servers lag",
                 Some(AfterWrite::DuringOutage) => " after a write during an outage",
             };
-            let sentence = earlier_overload(before, &done).unwrap_or_else(|| {
-                format!("With {} {state}{when}, {}.", failure.name, cause::first_sentence(&harm_clause(&done)))
-            });
-            return Some(CriterionResult::Missed(
-                cause::followed_by(cause::of_harm(&session, &done), &sentence),
-                Some(Box::new(Counterexample { session, from: tolerance.at })),
-            ));
+            let loss = Outcome::from_harm(&session, &done);
+            let sentence = match harm_without_failure(&self.session, &done) {
+                Some(earlier) => format!("Even before any failure, {}.", harm_clause(&earlier)),
+                // The explanation of a loss is left to *why*.
+                None if loss.is_some() => {
+                    format!("With {} {state}{when}, the cluster loses {}.", failure.name, listed(&done.files))
+                }
+                None => format!("With {} {state}{when}, {}.", failure.name, harm_clause(&done)),
+            };
+            let missed = CriterionResult::missed_because(sentence).with_outcome(loss);
+            return Some(missed.in_run(session, tolerance.at));
         }
         (self.case, self.done) = (None, self.done + 1);
         None
@@ -175,19 +155,16 @@ fn service_name(name: &str) -> String {
     }
 }
 
-/// The cause of an overload that the failure is not to blame for.
-fn earlier_overload(before: &Session, done: &HarmDone) -> Option<String> {
-    let (Harm::OverloadsService, [name]) = (done.harm, done.files.as_slice()) else { return None };
-    let trouble =
-        before.world().service_trouble(name).filter(|trouble| trouble.verdict == ServiceVerdict::Overloaded)?;
-    let service = before.view().services.into_iter().find(|service| service.name == *name)?;
-    let has_standby = service.instances.iter().any(|instance| instance.duty == Duty::StandsBy);
-    Some(format!(
-        "Even before any failure, {} is overloaded because {}{}.",
-        service_name(name),
-        cause::first_sentence(&trouble.cause),
-        if has_standby { " (a standby serves no calls)" } else { "" }
-    ))
+/// The same harm in a trial without the failure, which is then not to blame for it.
+fn harm_without_failure(session: &Session, done: &HarmDone) -> Option<HarmDone> {
+    let mut case = AuditCase::new(session, &[]);
+    loop {
+        if let ControlFlow::Break(harms) = case.step() {
+            return harms?
+                .into_iter()
+                .find(|one| (one.harm, &one.files, one.client) == (done.harm, &done.files, done.client));
+        }
+    }
 }
 
 fn harm_clause(done: &HarmDone) -> String {

@@ -4,8 +4,8 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 
-use crate::criteria::key_moment::{finding, is_about_nines};
-use crate::criteria::{cause, evidence};
+use crate::criteria::evidence;
+use crate::criteria::key_moment::is_about_nines;
 use crate::exercise::Exercise;
 use crate::exercise::attempt::Attempt;
 use crate::exercise::criterion::Criterion;
@@ -28,18 +28,16 @@ impl Exercise {
     /// preferably one that stops a server. `None` if no criterion has such a run.
     #[must_use]
     pub fn withstood_failure(&self, submission: &Submission) -> Option<WithstoodFailure> {
-        let rubric = self.rubric();
-        let tolerance = |criterion: &Criterion| rubric.rules(&criterion.id).tolerance.as_ref();
-        let has_run = |one: &&Criterion| !one.already && (tolerance(one).is_some() || !one.expectations.is_empty());
+        let has_run = |one: &&Criterion| !one.already && (one.tolerance.is_some() || !one.expectations.is_empty());
         let stops_server = |one: &Criterion| {
             let is_stop = |command: &Command| matches!(command, Command::Kill { .. } | Command::Crash { .. });
-            tolerance(one).is_some() || one.commands.iter().any(|timed| is_stop(&timed.command))
+            one.tolerance.is_some() || one.commands.iter().any(|timed| is_stop(&timed.command))
         };
         let criterion = self.criteria.iter().filter(has_run).max_by_key(|one| (stops_server(one), one.points))?;
         let scenario = self.varied(&[submission.overrides.as_slice(), &criterion.overrides].concat()).ok()?;
         let seed = *criterion.seeds(self.grading_seed(), &[]).first()?;
         let attempt = Attempt::run(&scenario, seed, &[submission.commands.as_slice(), &criterion.commands].concat());
-        let (from, (session, sentence)) = if let Some(tolerance) = tolerance(criterion) {
+        let (from, (session, sentence)) = if let Some(tolerance) = &criterion.tolerance {
             (tolerance.at, tolerance.withstood(&attempt.at(tolerance.at))?)
         } else {
             let last = criterion.expectations.iter().max_by_key(|expectation| expectation.at)?;
@@ -48,9 +46,7 @@ impl Exercise {
                 (last.at, evidence::run_with_survived_disks(session)?)
             } else {
                 let result = session.judge(core::slice::from_ref(last)).pop()?;
-                let failure = cause::first_failure(&session).map(|failure| format!("In this run, {failure}."));
-                let sentence = cause::followed_by(failure, &finding(&session, last, &result, true));
-                (criterion.begins_at(), (session, sentence))
+                (criterion.begins_at(), (session, result.measurement))
             }
         };
         Some(WithstoodFailure { criterion: criterion.id.clone(), session, from, sentence })

@@ -4,10 +4,11 @@ use replicarium_engine::notation::Names;
 use replicarium_session::InterpreterTimeouts;
 use replicarium_session::analysis::Progress;
 
+use crate::criteria::cause::Inquiry;
 use crate::criteria::check::CriterionCheck;
+use crate::criteria::finding::{Finding, Remark};
 use crate::criteria::narration;
 use crate::criteria::result::{Counterexample, CriterionResult};
-use crate::criteria::rubric::Rubric;
 use crate::error::ExerciseError;
 use crate::exercise::allowed::NotAllowed;
 use crate::exercise::attempt::Attempt;
@@ -58,11 +59,17 @@ pub struct CriterionGrade {
     pub passed: bool,
     /// The author's advice, or the explanation of an answer. Empty if `found` says it all.
     pub feedback: String,
-    /// What was observed in the run. Empty if nothing was run.
+    /// What the check found. Empty if nothing was run.
+    pub finding: Finding,
+    /// The whole finding as one text.
     pub found: String,
 }
 
 impl CriterionGrade {
+    fn from_criterion(criterion: &Criterion, passed: bool, advice: &str, finding: Finding) -> Self {
+        graded((&criterion.id, &criterion.title, criterion.points), passed, advice.to_owned(), finding)
+    }
+
     /// The feedback, followed by the observations.
     #[must_use]
     pub fn told(&self) -> String {
@@ -70,29 +77,20 @@ impl CriterionGrade {
     }
 }
 
-/// Grades a submission in the variant of its own seed. `exercise` may be in any variant. To check its streak too, use
-/// [`grade_with_provenance`](crate::grade_with_provenance).
-///
-/// # Errors
-/// If the submission belongs to another exercise, or has invalid settings, or if its code runs out of real time.
-pub fn grade(exercise: &Exercise, submission: &Submission) -> Result<Grade, ExerciseError> {
-    grade_with(exercise, submission, &Secret::default())
-}
-
-/// Grades a submission, also under the secret seeds.
-///
-/// # Errors
-/// As [`grade`].
-pub fn grade_with(exercise: &Exercise, submission: &Submission, secret: &Secret) -> Result<Grade, ExerciseError> {
-    let mut grading = Grading::new(exercise, submission, secret)?;
-    while grading.step()?.is_some() {}
-    Ok(grading.finish())
+impl Exercise {
+    /// Checks one try in the variant of its own seed, without its streak and without secret seeds. A submission that
+    /// was handed in gets its mark from [`grade`](crate::grade).
+    ///
+    /// # Errors
+    /// As [`Grading::new`].
+    pub fn check_try(&self, submission: &Submission) -> Result<Grade, ExerciseError> {
+        Grading::new(self, submission, &Secret::default())?.complete()
+    }
 }
 
 /// Grades a submission incrementally. It can be dropped at any time.
 pub struct Grading {
     exercise: Exercise,
-    rubric: Rubric,
     submission: Submission,
     secret: Secret,
     names: Names,
@@ -103,6 +101,9 @@ pub struct Grading {
     notes: Vec<String>,
     graded: Vec<CriterionGrade>,
     check: Option<CriterionCheck>,
+    seeks_causes: bool,
+    /// The search for the cause of the current criterion's result.
+    inquiry: Option<Inquiry>,
     /// The failing run of each missed criterion, by the criterion's short name.
     counterexamples: Vec<(String, Counterexample)>,
     answer_key: Deciding,
@@ -115,7 +116,7 @@ impl Grading {
     /// If the submission belongs to another exercise, or has invalid settings, or if its code runs out of real time.
     pub fn new(exercise: &Exercise, submission: &Submission, secret: &Secret) -> Result<Self, ExerciseError> {
         submission.check_belongs("the submission", exercise)?;
-        let exercise = exercise.drawn(submission.seed)?;
+        let mut exercise = exercise.drawn(submission.seed)?;
         let mut notes = Vec::from_iter(submission.engine_notice());
         let overrides = &submission.overrides;
         let commands = &submission.commands;
@@ -131,15 +132,13 @@ impl Grading {
             is_stuck = narration::serves_no_write(&attempt.session);
             notes.extend(attempt.refused);
         }
-        let mut rubric = exercise.rubric();
         if exercise.version == 1 && submission.depth == Depth::Partial {
-            rubric.make_partial();
+            exercise.criteria.iter_mut().for_each(Criterion::make_partial);
         }
         let submission = submission.clone();
         let secret = secret.clone();
         Ok(Self {
             names: exercise.scenario.names(),
-            rubric,
             exercise,
             submission,
             secret,
@@ -149,6 +148,8 @@ impl Grading {
             notes,
             graded: Vec::new(),
             check: None,
+            seeks_causes: true,
+            inquiry: None,
             counterexamples: Vec::new(),
             answer_key: Deciding::default(),
         })
@@ -159,6 +160,12 @@ impl Grading {
     #[must_use]
     pub fn assessing(self, is_assessment: bool) -> Self {
         Self { is_assessment, ..self }
+    }
+
+    /// Gives the same marks sooner, with only the measurement for each criterion.
+    #[must_use]
+    pub fn without_causes(self) -> Self {
+        Self { seeks_causes: false, ..self }
     }
 
     /// Does one slice of grading and returns the progress, or `None` when finished.
@@ -188,50 +195,47 @@ impl Grading {
 
     fn step_criterion(&mut self, index: usize) -> Result<(), ExerciseError> {
         let criterion = &self.exercise.criteria[index];
-        let is_skipped = self.is_stuck && self.first_missed().is_some();
-        let result = if self.refusal.is_some() {
-            CriterionResult::Missed(String::new(), None)
-        } else if is_skipped {
-            CriterionResult::Missed("Not tried, because no write succeeds yet.".to_owned(), None)
-        } else {
-            let mut check = if let Some(check) = self.check.take() {
-                check
-            } else {
-                let attempt = (self.submission.overrides.as_slice(), self.submission.commands.as_slice());
-                CriterionCheck::new(
-                    criterion,
-                    self.rubric.rules(&criterion.id),
-                    &self.exercise,
-                    attempt,
-                    &self.secret.seeds,
-                    self.is_assessment,
-                )?
-            };
-            let Some(result) = check.step() else {
-                self.check = Some(check);
-                return Ok(());
-            };
-            result
-        };
-        let (is_met, feedback, found) = match result {
-            CriterionResult::Met(found) => (true, "", found),
-            // A refused attempt was never run, so the criterion's explanation doesn't apply.
-            CriterionResult::Missed(found, _) if self.refusal.is_some() || is_skipped => (false, "", found),
-            CriterionResult::Missed(found, counterexample) => {
-                self.counterexamples.extend(counterexample.map(|run| (criterion.id.clone(), *run)));
-                (false, if self.is_assessment { "" } else { criterion.because.trim() }, found)
+        // Neither attempt is run, so the criterion's advice doesn't apply.
+        if self.refusal.is_some() || (self.is_stuck && self.first_missed().is_some()) {
+            let reason = self.refusal.is_none().then(|| Remark::check("Not tried, because no write succeeds yet."));
+            self.graded.push(CriterionGrade::from_criterion(criterion, false, "", reason.into_iter().collect()));
+            return Ok(());
+        }
+        if let Some(inquiry) = &mut self.inquiry {
+            if !inquiry.step()
+                && let Some(inquiry) = self.inquiry.take()
+            {
+                self.record(index, inquiry.finish());
             }
+            return Ok(());
+        }
+        let mut check = if let Some(check) = self.check.take() {
+            check
+        } else {
+            let attempt = (self.submission.overrides.as_slice(), self.submission.commands.as_slice());
+            CriterionCheck::new(criterion, &self.exercise, attempt, &self.secret.seeds, self.is_assessment)?
         };
-        let has_reruns = || self.exercise.criteria.iter().any(|other| other.changed_settings().is_some());
-        let found = self.names.apply(match criterion.changed_settings_in(&self.exercise.scenario) {
-            _ if found.is_empty() || is_skipped => found,
-            Some(settings) => format!("In a rerun with {settings}: {found}"),
-            None if self.exercise.kind == Kind::Break && has_reruns() => format!("In your own run: {found}"),
-            None => found,
-        });
-        let of = (criterion.id.as_str(), criterion.title.as_str(), criterion.points);
-        self.graded.push(graded(of, is_met, feedback.to_owned(), found));
+        let Some(mut result) = check.step() else {
+            self.check = Some(check);
+            return Ok(());
+        };
+        match result.outcome.take().filter(|_| self.seeks_causes) {
+            Some(outcome) => {
+                self.inquiry = Some(Inquiry::new(result, *outcome, self.exercise.kind, self.is_assessment));
+            }
+            None => self.record(index, result),
+        }
         Ok(())
+    }
+
+    fn record(&mut self, index: usize, CriterionResult { is_met, mut finding, counterexample, .. }: CriterionResult) {
+        let criterion = &self.exercise.criteria[index];
+        self.counterexamples.extend(counterexample.map(|run| (criterion.id.clone(), *run)));
+        let rerun = criterion.changed_settings_in(&self.exercise.scenario);
+        finding.details.extend(rerun.map(|settings| Remark::check(format!("This was a rerun with {settings}."))));
+        finding.remarks_mut().for_each(|remark| self.names.apply_to(&mut remark.sentence));
+        let advice = if is_met || self.is_assessment { "" } else { criterion.because.trim() };
+        self.graded.push(CriterionGrade::from_criterion(criterion, is_met, advice, finding));
     }
 
     fn answer(&mut self, index: usize) -> Result<(), ExerciseError> {
@@ -248,7 +252,7 @@ impl Grading {
             },
         };
         let of = (question.id.as_str(), question.ask.as_str(), question.points);
-        self.graded.push(graded(of, is_right, feedback, String::new()));
+        self.graded.push(graded(of, is_right, feedback, Finding::default()));
         Ok(())
     }
 
@@ -261,14 +265,14 @@ impl Grading {
         let is_complete = self.graded.len() >= criteria.len();
         let are_others_met = is_complete && criteria.iter().all(|one| one.already || is_met(&one.id));
         for (criterion, graded) in criteria.iter().zip(&mut self.graded) {
-            let partners = &self.rubric.rules(&criterion.id).counts_with;
+            let partners = &criterion.counts_with;
             if !criterion.already || !graded.passed || are_others_met || partners.iter().any(is_met) {
                 continue;
             }
             let missed = criteria.iter().find(|one| partners.is_empty() && !one.already && !is_met(&one.id));
             let condition = match missed {
                 Some(missed) => format!("once you also meet “{}”", missed.title),
-                None => self.rubric.condition_for_points(criteria, &criterion.id),
+                None => criterion.condition_for_points(criteria),
             };
             graded.score = 0;
             graded.feedback = format!("This counts only {condition}.");
@@ -294,6 +298,15 @@ impl Grading {
     #[must_use]
     pub fn submission(&self) -> &Submission {
         &self.submission
+    }
+
+    /// Does all the remaining slices.
+    ///
+    /// # Errors
+    /// As [`Self::step`].
+    pub fn complete(mut self) -> Result<Grade, ExerciseError> {
+        while self.step()?.is_some() {}
+        Ok(self.finish())
     }
 
     /// The grade so far. Anything not yet graded earns no points.
@@ -324,7 +337,17 @@ fn within_real_time<T>(work: impl FnOnce() -> T) -> Result<T, ExerciseError> {
     if timeouts.have_occurred() { Err(ExerciseError::OutOfTime) } else { Ok(result) }
 }
 
-fn graded((id, title, points): (&str, &str, u32), passed: bool, feedback: String, found: String) -> CriterionGrade {
+fn graded((id, title, points): (&str, &str, u32), passed: bool, feedback: String, finding: Finding) -> CriterionGrade {
+    let found = finding.to_string();
     let score = if passed { points } else { 0 };
-    CriterionGrade { id: id.to_owned(), title: title.to_owned(), score, maximum: points, passed, feedback, found }
+    CriterionGrade {
+        id: id.to_owned(),
+        title: title.to_owned(),
+        score,
+        maximum: points,
+        passed,
+        feedback,
+        finding,
+        found,
+    }
 }

@@ -3,16 +3,10 @@
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::OperationKind;
 use replicarium_scenario::{Condition, Expectation};
-use replicarium_session::Session;
+use replicarium_session::{Session, rounded_time};
 
 use crate::exercise::fact::hold;
-
-/// The conditions that share a title.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Goal {
-    title: String,
-    pub conditions: Vec<Condition>,
-}
+use crate::exercise::lesson_plan::Goal;
 
 /// How a goal stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +26,7 @@ pub struct GoalResult {
     pub title: String,
     /// How it stands.
     pub state: GoalState,
-    /// The time of the slowest request, if the goal limits that.
+    /// The rounded time of the slowest request, if the goal limits that.
     pub latency: Option<Span>,
 }
 
@@ -81,5 +75,5 @@ fn slowest(condition: &Condition, session: &Session) -> Option<Span> {
         OperationKind::Call => &metrics.calls,
         OperationKind::Delete => return None,
     };
-    (operations.latency.count > 0).then_some(operations.latency.most)
+    (operations.latency.count > 0).then(|| rounded_time(operations.latency.most, condition))
 }

@@ -23,7 +23,7 @@ use crate::exercise::attempt::Attempt;
 use crate::exercise::question::{Question, Right};
 use crate::exercise::variant::Choices;
 use crate::exercise::{Exercise, Kind, Trial};
-use crate::grading::grade::{CriterionGrade, Grade, Grading, grade};
+use crate::grading::grade::{CriterionGrade, Grade, Grading};
 use crate::grading::secret::Secret;
 use crate::limits::COMMANDS_LIMIT;
 use crate::lint::findings::{Complaint, Findings};
@@ -101,7 +101,7 @@ impl Linting {
         let mut findings = Findings::default();
         links::check(&exercise, is_known, &mut findings);
         allowed_names::check(&exercise, &mut findings);
-        if exercise.rubric().streak.is_some() && exercise.streak().is_none() {
+        if exercise.stated_streak.is_some() && exercise.streak().is_none() {
             let message =
                 format!("only a diagnose or order challenge with at least {VARIANTS_MIN} variants has a streak");
             findings.add("streak", message);
@@ -157,7 +157,7 @@ impl Linting {
                 true
             }
             Task::Practice => {
-                if let Some(practice) = self.exercise.lesson_plan().ok().and_then(|plan| plan.practice) {
+                if let Some(practice) = self.exercise.plan.practice.clone() {
                     lesson::check_practice(&practice, &mut self.findings);
                 }
                 true
@@ -206,6 +206,7 @@ impl Linting {
                 _ => &self.exercise,
             };
             Grading::new(exercise, &Submission::from_exercise(exercise, self.trial(task)), &Secret::default())?
+                .without_causes()
         };
         let needs_all = matches!(task, Task::EmptyAttempt | Task::Solution(_) | Task::Wrong(_));
         if grading.step()?.is_none() || (!needs_all && grading.first_missed().is_some()) {
@@ -343,9 +344,9 @@ fn check_trials(exercise: &Exercise, findings: &mut Findings) {
             findings.add(format!("solution {number}"), message);
         }
     }
-    if let Some(explained) = exercise.rubric().explained {
+    if let Some(explained) = &exercise.explained {
         let mut solutions = exercise.solutions.iter().filter_map(|trial| exercise.varied(&trial.overrides).ok());
-        if !solutions.any(|solution| is_same(&solution, &explained)) {
+        if !solutions.any(|solution| is_same(&solution, explained)) {
             findings.add("explained", "expected the settings of one of the solutions");
         }
     }
@@ -373,11 +374,12 @@ fn check_missed(exercise: &Exercise, trial: &Trial, grade: &Grade, part: &str, f
     if trial.misses.is_empty() {
         findings.add(part, "expected the criteria that it misses, in `misses`");
     }
+    let has_partial_check = |id: &str| exercise.criteria.iter().any(|one| one.id == id && one.has_partial_check());
     for one in &grade.criteria {
         match (one.passed, trial.misses.contains(&one.id)) {
             (true, true) => findings.add(part, format!("it meets {}, although `misses` lists it", one.id)),
             // In version 1, `misses` may list only what the partial checks found.
-            (false, false) if exercise.version > 1 || !exercise.has_partial_check(&one.id) => {
+            (false, false) if exercise.version > 1 || !has_partial_check(&one.id) => {
                 findings.add(part, format!("it misses {} too: {}", one.id, reason(grade, one)));
             }
             (true, false) | (false, _) => {}
@@ -403,7 +405,7 @@ fn check_variant(exercise: &Exercise, seed: u64, findings: &mut Findings) -> Res
         findings.add_under(seed, "scenario", full.to_string());
     }
     if exercise.kind == Kind::Lesson {
-        lesson::check_pauses(&exercise.lesson_plan()?, &own, findings);
+        lesson::check_pauses(&exercise.plan, &own, findings);
     }
     let mut solution = Submission::new(&exercise);
     for question in questions {
@@ -424,7 +426,7 @@ fn check_variant(exercise: &Exercise, seed: u64, findings: &mut Findings) -> Res
             solution.answers.insert(question.id.clone(), answer);
         }
     }
-    let graded = grade(&exercise, &solution)?;
+    let graded = exercise.check_try(&solution)?;
     if exercise.kind.is_of_questions() && !graded.passed {
         findings.add_under(seed, "question", "the right answers don't give all points");
     }

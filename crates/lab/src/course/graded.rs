@@ -6,7 +6,6 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::course::CourseAct;
-use crate::course::finding::Finding;
 use crate::course::opened::Opened;
 use crate::course::{address, assignment, hand_in, next_exercise_label};
 use crate::markdown::{markdown, plain};
@@ -90,12 +89,16 @@ pub(crate) fn draw(
 /// A criterion's result: one reason if it calls for one, and everything else behind it.
 fn criterion(one: &CriterionGrade, grade: &Grade, opened: &Opened, review: &Callback<String>) -> Html {
     let is_withheld = one.passed && one.score < one.maximum && opened.counting.needed.is_none();
-    let Finding { reason, details } = Finding::from_found(&one.found);
+    let reason = one.finding.headline_text();
+    let details = one.finding.details_text();
+    // Without a cause, the advice is what the student can learn from.
+    let shows_advice = !one.passed && one.finding.is_only_measured() && !one.feedback.is_empty();
     let (class, mark, reason, details) = match one.passed {
         true if is_withheld => ("met withheld", "– ", one.feedback.clone(), [reason, details]),
         true if opened.exercise.kind == Kind::Build => ("met", "✓ ", String::new(), [reason, details]),
         true => ("met", "✓ ", reason, [details, one.feedback.clone()]),
         false if reason.is_empty() => ("unmet", "✕ ", one.feedback.clone(), Default::default()),
+        false if shows_advice => ("unmet", "✕ ", reason, [details, String::new()]),
         false => ("unmet", "✕ ", reason, [details, one.feedback.clone()]),
     };
     let details = details.join(" ");
@@ -106,6 +109,7 @@ fn criterion(one: &CriterionGrade, grade: &Grade, opened: &Opened, review: &Call
                 <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
             }
             if !reason.is_empty() { <p key="found">{ plain(&reason) }</p> }
+            if shows_advice { <p key="advice" class="quiet-note">{ plain(&one.feedback) }</p> }
             if opened.counterexamples.contains_key(&one.id) {
                 { counterexample(&one.id, &one.title, review) }
             }

@@ -20,7 +20,6 @@ pub(crate) mod opened;
 mod path;
 mod platform;
 pub(crate) mod progress_store;
-mod rounding;
 mod sizing;
 pub(crate) mod slider;
 pub(crate) mod source;

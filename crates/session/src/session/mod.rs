@@ -4,6 +4,7 @@
 mod address;
 mod anomaly;
 mod branches;
+mod counting;
 mod description;
 pub(crate) mod events;
 mod expectation_text;
@@ -34,6 +35,7 @@ mod story;
 pub(crate) mod stride;
 mod values;
 mod visit;
+mod witness;
 mod writes;
 
 use std::sync::Arc;
@@ -45,6 +47,7 @@ pub use self::input::RunInput;
 pub use address::SharedAddress;
 pub use anomaly::Anomaly;
 pub use events::{EventIter, EventList, Subject};
+pub use expectation_text::rounded_time;
 pub use expectations::{ExpectationResult, Fulfilment};
 pub use history::{HistoryRecorder, JudgedHistory};
 pub use interpreter_timeout::InterpreterTimeouts;
@@ -62,6 +65,7 @@ pub use run_limit::{EVENTS_LIMIT, RunIsFull};
 pub use step::Stop;
 pub use story::StepResult;
 pub use visit::Visit;
+pub use witness::Witness;
 
 use self::events::Events;
 use self::live_chaos::LiveChaos;

@@ -56,7 +56,14 @@ impl Session {
                 text_of(command),
                 refusal.reason
             ));
-            Some(ExpectationResult { at: *at, fulfilment: Fulfilment::Failed, sentence, because: String::new() })
+            Some(ExpectationResult {
+                at: *at,
+                fulfilment: Fulfilment::Failed,
+                measurement: sentence.clone(),
+                sentence,
+                goal: None,
+                because: String::new(),
+            })
         };
         self.refused.iter().filter_map(result).collect()
     }

@@ -362,8 +362,8 @@ impl Challenge {
         let graded = opened.grade.iter().flat_map(|grade| &grade.criteria).find(|graded| graded.id == id);
         self.menu = None;
         self.review = graded.and_then(|graded| match opened.counterexamples.get(id) {
-            Some(run) => Review::for_missed(exercise, criterion, run, &graded.found),
-            None => Review::for_met(exercise, criterion, opened.last_submission.as_ref()?, &graded.found),
+            Some(run) => Review::for_missed(exercise, criterion, run, &graded.finding),
+            None => Review::for_met(exercise, criterion, opened.last_submission.as_ref()?, &graded.finding),
         });
         self.review.iter_mut().for_each(Review::replay);
     }

@@ -1,6 +1,6 @@
 //! The run that decided a grade, shown in steps that end at the deciding moment.
 
-use replicarium_course::{Counterexample, Criterion, Exercise, Grade, Kind, Submission};
+use replicarium_course::{Counterexample, Criterion, Exercise, Finding, Grade, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_player::moments::{in_caption_words, moments};
@@ -8,7 +8,6 @@ use replicarium_player::walkthrough::{Step, Walkthrough, steps_of};
 use replicarium_session::Session;
 
 use super::playback::Playback;
-use crate::course::finding::Finding;
 
 /// The most steps that are shown between the opening and the deciding moment.
 const STEPS_LIMIT: usize = 10;
@@ -44,17 +43,17 @@ pub(super) fn decisive<'a>(
 }
 
 impl Review {
-    /// The run that meets a criterion. `found` is what the grade says about it.
+    /// The run that meets a criterion.
     pub(super) fn for_met(
         exercise: &Exercise,
         criterion: &Criterion,
         submission: &Submission,
-        found: &str,
+        finding: &Finding,
     ) -> Option<Self> {
         let session = exercise.graded_run(submission, criterion).ok()?;
-        let (at, _) = criterion.deciding_moment(&session)?;
+        let at = criterion.deciding_moment(&session)?;
         let steps = narrated(&session, Span::ZERO, at);
-        Self::new(exercise, session, criterion, true, &Finding::from_found(found).reason, steps)
+        Self::new(exercise, session, criterion, true, &finding.headline_text(), steps)
     }
 
     /// A run in which a design that passes survives its failure.
@@ -66,12 +65,12 @@ impl Review {
         Self::new(exercise, run.session, criterion, true, &conclusion, steps)
     }
 
-    /// The run that misses a criterion. `found` is what the grade says about it.
+    /// The run that misses a criterion.
     pub(super) fn for_missed(
         exercise: &Exercise,
         criterion: &Criterion,
         run: &Counterexample,
-        found: &str,
+        finding: &Finding,
     ) -> Option<Self> {
         let session = run.session.clone();
         // The search writes its run as a scenario of its own, with steps.
@@ -82,12 +81,12 @@ impl Review {
         let deciding =
             || if is_audited || is_found { None } else { criterion.delayed_to(run.from).deciding_moment(&session) };
         let steps = if written_steps.is_empty() {
-            let end = deciding().map_or_else(|| session.now().since(session.start()), |(at, _)| at);
+            let end = deciding().unwrap_or_else(|| session.now().since(session.start()));
             narrated(&session, run.from, end)
         } else {
             opening(run.from).into_iter().chain(written_steps).collect()
         };
-        Self::new(exercise, session, criterion, false, &Finding::from_found(found).reason, steps)
+        Self::new(exercise, session, criterion, false, &finding.headline_text(), steps)
     }
 
     fn new(

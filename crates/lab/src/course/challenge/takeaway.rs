@@ -5,7 +5,6 @@ use yew::prelude::*;
 
 use super::design::settings;
 use crate::browser::dom;
-use crate::course::finding::Finding;
 use crate::markdown::{markdown, plain};
 use crate::policy::control::label_of;
 use crate::policy::rows::Setting;
@@ -59,7 +58,7 @@ impl Takeaway {
         let rerun =
             before.map_or_else(|| "A rerun without it".to_owned(), |value| format!("A rerun with “{value}” instead"));
         let found = match missed {
-            Some(missed) => format!("{rerun} misses a goal. {}", Finding::from_found(&missed.found).reason),
+            Some(missed) => format!("{rerun} misses a goal. {}", missed.finding.headline_text()),
             None => format!("{rerun} meets every goal too, so this change is not needed."),
         };
         (name, found)

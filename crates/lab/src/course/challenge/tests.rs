@@ -82,7 +82,7 @@ fn submit(exercise: &Exercise, submission: &Submission) -> (Grade, Option<Review
     let grade = grading.finish();
     let run_of = |id: &str| runs.iter().find(|(other, _)| other == id).map(|(_, run)| run);
     let review = decisive(exercise, &grade, |id| run_of(id).is_some()).and_then(|criterion| {
-        let found = &grade.criteria.iter().find(|one| one.id == criterion.id).unwrap().found;
+        let found = &grade.criteria.iter().find(|one| one.id == criterion.id).unwrap().finding;
         match run_of(&criterion.id) {
             Some(run) => Review::for_missed(exercise, criterion, run, found),
             None => Review::for_met(exercise, criterion, submission, found),

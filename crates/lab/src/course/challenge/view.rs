@@ -11,7 +11,6 @@ use super::playback::Advance;
 use super::review::Review;
 use super::{Challenge, Message, Props};
 use crate::course::opened::Opened;
-use crate::course::rounding::rounded;
 use crate::course::slider;
 use crate::markdown::plain;
 use crate::violations::ViolationView;
@@ -52,7 +51,7 @@ impl Challenge {
             let class = if review.is_met { "good" } else { "bad" };
             let own = review.story.caption().map(|caption| caption.text());
             return match review.conclusion() {
-                Some(conclusion) => html! { <b {class} data-testid="conclusion">{ plain(&rounded(conclusion)) }</b> },
+                Some(conclusion) => html! { <b {class} data-testid="conclusion">{ plain(conclusion) }</b> },
                 None => narration(own.as_deref()),
             };
         }

@@ -1,13 +1,13 @@
 //! What a task says about a move: one verdict in the caption, and a mark for each goal.
 
 use replicarium_course::{GoalResult, GoalState};
+use replicarium_engine::notation::shown as shown_span;
 use replicarium_player::next_step;
 use replicarium_table::caption::Caption;
 use replicarium_table::view::caption;
 use yew::prelude::*;
 
 use super::playback::{Outcome, Playback};
-use crate::course::rounding::rounded_latency;
 use crate::markdown::plain;
 
 /// The caption, which narrates a move while it plays.
@@ -58,7 +58,7 @@ fn goal(goal: &GoalResult) -> Html {
         <li data-state={state}>
             <b role="img" aria-label={state}>{ mark }</b>
             <span>{ plain(&goal.title) }</span>
-            <span>{ goal.latency.map_or_default(|latency| rounded_latency(latency, &goal.title)) }</span>
+            <span>{ goal.latency.map_or_default(shown_span) }</span>
         </li>
     }
 }
