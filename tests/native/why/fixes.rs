@@ -74,15 +74,22 @@ fn a_service_is_judged_once_its_instances_have_moved() {
 fn a_second_copy_leaves_the_first_in_place_under_every_protocol() {
     for protocol in ["primary-replica", "chain", "raft", "quorum", "multi-primary"] {
         for server in ["S1", "S2", "S3", "S4"] {
+            let placed = format!("text = 'x', copies = 'one server {server}'");
+            let (files, write) = match server {
+                "S4" => (String::new(), format!("{{ time = '0 s', write = {{ file = 'a', {placed} }} }},")),
+                _ => (format!("{{ name = 'a', {placed} }}"), String::new()),
+            };
             let session = run_text(&format!(
                 "until = '2 s'
                 cluster.servers = 4
                 protocol.name = '{protocol}'
-                files = [{{ name = 'a', text = 'x', copies = 'one server {server}' }}]
-                at = [{{ time = '1 s', kill = '{server}' }}]"
+                files = [{files}]
+                at = [{write} {{ time = '1 s', kill = '{server}' }}]"
             ));
-            let fix = remedy(&session, "a").remedy.expect("more copies save it").fix;
-            let fixed = replicarium_session::Session::new(&fix.applied_to(session.scenario()).unwrap(), session.seed());
+            let fix = remedy(&session, "a").remedy.unwrap_or_else(|| panic!("{protocol}, {server}")).fix;
+            let mut fixed =
+                replicarium_session::Session::new(&fix.applied_to(session.scenario()).unwrap(), session.seed());
+            super::run(&mut fixed, 900);
             let copies = fixed.ledger().rows.remove(0).copies;
             assert!(copies.iter().any(|(holder, _)| holder.to_string() == server), "{protocol}, {server}: {copies:?}");
         }

@@ -64,7 +64,7 @@ fn both_quorums_grow_if_a_larger_read_quorum_alone_would_refuse_an_edit() {
     let session = played("protocol = { name = 'quorum', read_quorum = 1, write_quorum = 1 }", plan);
     let remedy = remedy_with_caveat(&session, "a", " Two edits at the same time can still lose an update.");
     assert!(
-        remedy.sentence.starts_with("Write to 2 replicas (W = 2), and read from 2 replicas (R = 2). "),
+        remedy.sentence.starts_with("Write to 2 replicas (W = 2) and read from 2 replicas (R = 2). "),
         "{remedy:?}"
     );
     assert!(!remedy.withholds);

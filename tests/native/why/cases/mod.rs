@@ -308,7 +308,7 @@ fn a_remedy_addresses_what_the_user_saw() {
     for (text, start) in [
         (
             ["[policy]\nchecksums = false\n", one_copy, &rot, &read].concat(),
-            "Verify the checksum on each read, and keep 2 copies",
+            "Verify the checksum on each read and keep 2 copies",
         ),
         ([FILE, &by_hand].concat(), "Promote no server by hand"),
         ([hasty, FILE, &write_a("100 ms")].concat(), "Raise the clients' timeouts"),

@@ -74,6 +74,7 @@ pub(crate) fn helpful(
         sort_by_cost(&mut sets);
         sets
     };
+    sets.retain(|changes| has_valid_copies(changes, design, policy, servers));
     if copies.is_adjustable {
         // Such a set needs more copies, and is tried with them at their price.
         sets.retain(|changes| !copies.are_too_few_for(changes, &policy));
@@ -131,6 +132,19 @@ fn single_changes(
         found.extend(values.into_iter().map(RemedyChange::Setting));
     }
     found
+}
+
+/// Whether the protocol accepts the number of copies that the changes give the file. A quorum must not exceed it.
+fn has_valid_copies(changes: &[RemedyChange], design: &Design, mut policy: Policy, servers: usize) -> bool {
+    let Some(copies) = changes.iter().find_map(|change| change.copies(&design.file)) else { return true };
+    for change in changes {
+        if let RemedyChange::Rule(rule) = change {
+            rule.apply(&mut policy);
+        }
+    }
+    let servers = servers.max(design.scenario.settings.servers.len());
+    let added = usize::from(changes.contains(&RemedyChange::OneMoreServer));
+    policy.files.conflict(&policy, Some(copies.into()), servers + added).is_none()
 }
 
 /// Whether the changed run can differ from the original. Reads that all go to the primary can't be moved there.
