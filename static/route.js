@@ -4,7 +4,7 @@
   /** @returns {"lab" | "simple"} */
   const view = () => {
     const query = new URLSearchParams(location.search);
-    const isSimpleRoute = /^#\/(examples($|\?)|example\/|view\/|website$|database($|[/?]))/.test(location.hash);
+    const isSimpleRoute = /^#\/(examples($|\?)|example\/|view\/|website$|data-centre$|database($|[/?]))/.test(location.hash);
     // The lab takes links out of the address, and marks its history entries with an array. Earlier releases used a number.
     const isMarked = Array.isArray(history.state) || typeof history.state === "number";
     const isLab = location.hash !== "" || parent !== self || isMarked || query.has("lab") || query.has("course");

@@ -18,7 +18,7 @@ import "./platform-links.js";
    * @returns {string}
    */
   const section = ({ pathname, search, hash }) => {
-    const route = /^#\/(example|website|database|course|editor|view)/.exec(hash)?.[1].replace("editor", "course");
+    const route = /^#\/(example|website|data-centre|database|course|editor|view)/.exec(hash)?.[1].replace("editor", "course");
     return pathname.replace(/(index|-2)?\.html$/, "") + (route ?? (search.includes("lab") ? "lab" : ""));
   };
 

@@ -3,6 +3,7 @@
 /** @type {[route: RegExp, heading: string][]} */
 const HEADINGS = [
   [/^#\/website$/, "Keep a website up. See what its visitors get."],
+  [/^#\/data-centre$/, "Survive a data centre. See what its visitors get."],
   [/^#\/examples?\b/, "Examples"],
   [/^#\/database\b/, "What would my database lose?"],
   [/^#\/view\//, "A shared run"],

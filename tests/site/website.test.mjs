@@ -56,6 +56,38 @@ test("the website's six steps are taken on a phone", async () => {
   await close(page);
 });
 
+test("a named zone with both balancers is marked, loses its power, and gets it back", async () => {
+  const page = await visit(`${site.origin}/#/website`, { width: 1280, height: 600 });
+  await speedUp(page);
+  const press = (id) => page.getByTestId(id).click();
+  await press("guide-skip");
+  for (const part of ["add-zones", "add-balancer"]) {
+    await press("add-part");
+    await press(part);
+  }
+  await press("zone-menu-A");
+  await page.getByTestId("name-field").filter({ visible: true }).fill("Virginia");
+  await page.keyboard.press("Enter");
+  await says(page.getByTestId("zone-A"), /Virginia/);
+  await press("instance-S3-website");
+  await press("balancer-S1");
+  await press("balancer-S2");
+  await press("part-balancer");
+  await press("take-balancer-off-S3");
+  await says(page.getByTestId("tally-balancer"), /only in Virginia/);
+  await says(page.getByTestId("zone-mark-A"), /a power cut stops the website/);
+  assert.deepEqual(await misplaced(page.locator("#front")), []);
+  await assertAccessible(page);
+  await press("power-A");
+  await says(page.getByTestId("server-S1"), /no power/);
+  await says(page.getByTestId("copy-S1-notes.txt"), /Meet at 7/);
+  await says(page.getByTestId("tally-balancer"), /down/);
+  await page.setViewportSize(PHONE);
+  await press("power-A");
+  await says(page.getByTestId("visitors-page"), /Meet at 7/);
+  await close(page);
+});
+
 test("a saved picture of the website has its visitors", async () => {
   const page = await visit(`${site.origin}/#/website`);
   await says(page.getByTestId("visitors-page"), /Meet at 7/);
@@ -97,5 +129,40 @@ test("the lab continues the website in its table", async () => {
   await says(page.getByTestId("wanted-website"), /3/);
   await page.getByTestId("details-toggle").click();
   await says(page.getByTestId("ledger-service-website"), /website is up\./);
+  await close(page);
+});
+
+test("a remote leads from the website's guide through the data centre's, whose steps open directly", async () => {
+  const page = await visit(`${site.origin}/#/website`, { width: 1280, height: 600 });
+  const openStep = async (title) => {
+    await page.getByTestId("guide-step").click();
+    await page.getByTestId("open-step").filter({ hasText: title }).click();
+    await says(page.getByTestId("guide-step"), new RegExp(title));
+  };
+  await says(page.getByTestId("offer"), /^Kill S2$/);
+  await openStep("Your turn");
+  await page.getByTestId("more-website").click();
+  await page.getByTestId("more-notes.txt").click();
+  await page.getByTestId("offer").click();
+  await page.keyboard.press("PageDown");
+  await says(page.getByTestId("caption"), /^Solved/);
+  await page.keyboard.press("PageDown");
+  await page.getByTestId("recap").waitFor();
+  await page.keyboard.press("PageDown");
+
+  await says(page.getByTestId("guide-step"), /^1 of 5/);
+  for (const label of [/^Kill S1$/, /^Next: A standby$/]) {
+    await says(page.getByTestId("offer"), label);
+    await page.keyboard.press("ArrowRight");
+  }
+  await says(page.getByTestId("guide-step"), /^2 of 5/);
+  await page.keyboard.press("PageUp");
+  await says(page.getByTestId("guide-step"), /^1 of 5/);
+  await openStep("Who decides");
+  await says(page.getByTestId("offer"), /^Cut the power/);
+  await page.keyboard.press("PageDown");
+  await says(page.getByTestId("suggestion"), /^Without a majority/);
+  assert.deepEqual(await misplaced(page.locator("#front")), []);
+  await assertAccessible(page);
   await close(page);
 });

@@ -4,10 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use replicarium_scenario::embedding::from_toml;
+use replicarium_table::website::WebsiteGuide;
 use serde::Deserialize;
 
-/// The one example that is a guide, and not a story.
-pub(crate) const WEBSITE: &str = "website";
+/// Whether an example is a guide, and not a story.
+pub(crate) fn is_guide(slug: &str) -> bool {
+    WebsiteGuide::from_slug(slug).is_some()
+}
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -61,7 +64,7 @@ pub(crate) static GALLERY: LazyLock<Gallery> =
 impl Gallery {
     /// The story on the card after this story's card.
     pub(crate) fn after(&self, slug: &str) -> Option<&str> {
-        let mut cards = self.cards().filter(|card| *card != WEBSITE);
+        let mut cards = self.cards().filter(|card| !is_guide(card));
         cards.find(|card| self.on_card(card).any(|known| known == slug)).and(cards.next())
     }
 
@@ -77,7 +80,7 @@ impl Gallery {
 
     #[cfg(test)]
     pub(crate) fn stories(&self) -> impl Iterator<Item = &str> {
-        self.cards().flat_map(|card| self.on_card(card)).filter(|slug| *slug != WEBSITE)
+        self.cards().flat_map(|card| self.on_card(card)).filter(|slug| !is_guide(slug))
     }
 
     pub(crate) fn keywords(&self, slug: &str) -> impl Iterator<Item = &str> {
@@ -112,7 +115,7 @@ mod tests {
     #[test]
     fn keywords_name_only_listed_scenarios() {
         for slug in GALLERY.keywords.iter().flat_map(|one| &one.scenarios) {
-            assert!(slug == WEBSITE || GALLERY.stories().any(|story| story == slug), "{slug}");
+            assert!(is_guide(slug) || GALLERY.stories().any(|story| story == slug), "{slug}");
         }
     }
 

@@ -7,11 +7,10 @@ use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session, StoredBranches};
 use replicarium_stage::view::diagrams::{self, Diagrams};
 use replicarium_table::opening::{NOT_LOADED, refusal, with_settings};
+use replicarium_table::website::WebsiteGuide;
 
 use crate::gallery::GALLERY;
 use crate::parts::{part, with_protocols};
-
-pub(crate) const WEBSITE_ROUTE: &str = "#/website";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Source {
@@ -70,9 +69,9 @@ pub(crate) fn loaded_stories() -> Result<Stories, String> {
     STORIES.get().ok_or_else(|| NOT_LOADED.to_owned())
 }
 
-/// The run that the website begins with. A part with the reader of scenarios must be loaded first.
-pub(crate) fn website() -> Result<Source, String> {
-    let scenario = with_settings(&Scenario::free_play(), &replicarium_table::website::settings());
+/// The run that a guide's website begins with. A part with the reader of scenarios must be loaded first.
+pub(crate) fn website(guide: WebsiteGuide) -> Result<Source, String> {
+    let scenario = with_settings(&Scenario::free_play(), &guide.settings());
     scenario.map(|scenario| Source::from_scenario(Arc::new(scenario))).map_err(|error| refusal(&error))
 }
 

@@ -2,10 +2,10 @@
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{BackupAction, Command};
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session;
 
-use crate::website;
+use crate::website::WebsiteGuide;
 
 /// *Add a server* is offered until the cluster has this many.
 pub const ADDED_SERVERS_LIMIT: usize = 8;
@@ -23,18 +23,25 @@ pub fn suits(session: &Session) -> bool {
 /// Whether the visitor has changed nothing.
 pub fn is_untouched(session: &Session) -> bool {
     let overrides = &session.scenario().overrides;
-    session.commands().is_empty() && (overrides.is_empty() || website::released_settings().contains(overrides))
+    let opens_guide = || WebsiteGuide::ALL.iter().any(|guide| guide.released_settings().contains(overrides));
+    session.commands().is_empty() && (overrides.is_empty() || opens_guide())
 }
 
-/// Whether the run began with the website.
-pub fn is_website(session: &Session) -> bool {
+/// The guide with whose website the run began.
+pub fn website_guide(session: &Session) -> Option<WebsiteGuide> {
     let Scenario { slug, overrides, .. } = &**session.scenario();
-    slug == SLUG && website::released_settings().iter().any(|settings| overrides.starts_with(settings))
+    // Naming a zone replaces a setting of the cluster.
+    let begins_with = |settings: &Vec<Override>| {
+        let lasting = settings.iter().take_while(|setting| !setting.key.starts_with("cluster.")).count();
+        overrides.starts_with(&settings[..lasting])
+    };
+    let has_begun = |guide: &WebsiteGuide| guide.released_settings().iter().any(begins_with);
+    WebsiteGuide::ALL.into_iter().filter(|_| slug == SLUG).find(has_begun)
 }
 
 /// The beginning of the names of a run's saved pictures and data.
 pub fn file_stem(session: &Session) -> &str {
-    if is_website(session) { "website" } else { session.scenario().slug() }
+    website_guide(session).map_or(session.scenario().slug(), |guide| guide.slug())
 }
 
 /// Where a replay begins. A visitor who acted on the front page's still picture never saw the writes that led to it.

@@ -1,4 +1,4 @@
-//! The website's numbers and its scenario.
+//! The website's numbers and its scenarios.
 
 use replicarium_engine::sim::Span;
 use replicarium_scenario::Override;
@@ -13,6 +13,76 @@ pub const MANY: u32 = 150;
 pub const SERVERS: usize = 3;
 /// The guide pauses on the result of a kill before the cluster replaces the instance.
 pub const REPAIR_AFTER: Span = Span::from_millis(2_000);
+
+/// The guides that open with a website, each at an address of its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WebsiteGuide {
+    Instances,
+    DataCentre,
+}
+
+impl WebsiteGuide {
+    pub const ALL: [Self; 2] = [Self::Instances, Self::DataCentre];
+
+    pub fn route(self) -> &'static str {
+        match self {
+            Self::Instances => "#/website",
+            Self::DataCentre => "#/data-centre",
+        }
+    }
+
+    pub fn slug(self) -> &'static str {
+        self.route().trim_start_matches("#/")
+    }
+
+    pub fn from_route(fragment: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|guide| guide.route() == fragment)
+    }
+
+    pub fn from_slug(slug: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|guide| guide.slug() == slug)
+    }
+
+    /// What turns the front page's scenario into this guide's.
+    pub fn settings(self) -> Vec<Override> {
+        match self {
+            Self::Instances => settings(),
+            Self::DataCentre => data_centre_settings(),
+        }
+    }
+
+    /// Its settings in the links and saved runs of every release.
+    pub fn released_settings(self) -> Vec<Vec<Override>> {
+        match self {
+            Self::Instances => released_settings().into(),
+            Self::DataCentre => vec![data_centre_settings()],
+        }
+    }
+}
+
+/// Two zones, and one balancer before two instances. The coordinator's three nodes begin outside the zones.
+fn data_centre_settings() -> Vec<Override> {
+    let service = format!(
+        "[{{ name = '{WEBSITE}', instances = 2, servers = ['S2', 'S3'], mode = 'active-active', balancer = ['S1'], \
+         reads = 'notes.txt', capacity = {CAPACITY}, traffic = {FEW} }}]"
+    );
+    let file = r#"[{ name = 'notes.txt', text = "Meet at 7\n", servers = ['S2', 'S1', 'S3', 'S4'], copies = 'every server' }]"#;
+    let changes = [
+        ("files", file),
+        ("services", &service),
+        ("network.between_zones", "'10 ms'"),
+        // A visitor outwaits an election of the coordinator and the failover after it.
+        ("clients", "[{ name = 'Visitor', time_out = '800 ms', attempt_time_out = '200 ms' }]"),
+        ("policy.heartbeat_every", "'25 ms'"),
+        ("policy.detector.time_out", "'100 ms'"),
+        ("cluster.zones", "['A', 'A', 'B', 'B']"),
+        ("cluster.coordinators", "3"),
+    ];
+    let mut all = settings();
+    all.retain(|setting| changes.iter().all(|(key, _)| setting.key != *key));
+    all.extend(changes.map(|(key, value)| Override { key: key.to_owned(), value: value.to_owned() }));
+    all
+}
 
 /// What turns the front page's scenario into the website's. Long links make the way of each call visible.
 pub fn settings() -> Vec<Override> {

@@ -1,16 +1,15 @@
-//! Plays the test of the website's puzzle. It kills each server in turn in a copy of the run, until the website fails.
+//! Plays the test of a website's puzzle. Each server or zone fails in turn in a copy of the run, until the website fails.
 
-use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_session::Session;
 use replicarium_table::Table;
-use replicarium_table::advice::{Advice, Step};
-use replicarium_table::claim::guide::GuideFact;
+use replicarium_table::claim::guide::{GuideFact, Target};
 use replicarium_table::claim::service::ServiceFact;
 use replicarium_table::evidence::Evidence;
 
 use super::guide::website::{GuideFrame, Kill, OBSERVATION, with_kill};
 use super::motion::Motion;
+use crate::free_play::step::{Advice, Step};
 
 /// The kills are played so many times as fast as an experiment.
 const SPEED: f64 = 1.6;
@@ -26,14 +25,14 @@ pub(super) struct KillTest {
 
 impl KillTest {
     pub(super) fn new(real: &Session, kills: Vec<Kill>) -> Option<Self> {
-        let first = kills.first()?.server;
+        let first = kills.first()?.target;
         let mut test = Self { kills, passed: 0, session: real.clone(), motion: Motion::new(real) };
         test.kill(real, first);
         Some(test)
     }
 
-    fn kill(&mut self, real: &Session, server: ServerId) {
-        self.session = with_kill(real, server);
+    fn kill(&mut self, real: &Session, target: Target) {
+        self.session = with_kill(real, target);
         self.motion.pause_at(Some(real.now() + OBSERVATION));
     }
 
@@ -79,22 +78,25 @@ impl KillTest {
         }
         self.passed += 1;
         if let Some(next) = self.kills.get(self.passed) {
-            self.kill(real, next.server);
+            self.kill(real, next.target);
         }
     }
 
     pub(super) fn moment(&self) -> GuideFrame {
-        let Kill { server, sample, trouble } = &self.kills[self.passed];
+        let Kill { target, sample, trouble } = &self.kills[self.passed];
         let mut samples: Vec<_> = self.kills[..self.passed].iter().map(|kill| kill.sample.clone()).collect();
         if self.is_playing() {
             let evidence = Evidence { samples, live: Some(sample.title.clone()), are_tests: true, stale_read: None };
-            let advice = Advice::hint("Each server is killed in its own copy of your cluster.");
-            return GuideFrame::new(ServiceFact::Guide(GuideFact::Killing(*server)), advice, evidence);
+            let advice = Advice::hint(match target {
+                Target::Server(_) => "Each server is killed in its own copy of your cluster.",
+                Target::Zone(_) => "Each zone is switched off in its own copy of your cluster.",
+            });
+            return GuideFrame::new(ServiceFact::Guide(GuideFact::Killing(*target)), advice, evidence);
         }
         samples.push(sample.clone());
         let fact = match trouble {
-            Some(ServiceVerdict::Overloaded) => GuideFact::WouldOverload(*server),
-            _ => GuideFact::WouldStop(*server),
+            Some(ServiceVerdict::Overloaded) => GuideFact::WouldOverload(*target),
+            _ => GuideFact::WouldStop(*target),
         };
         let advice =
             Advice::with_step("This is a copy of your cluster. What does it lack?", "Try again", Step::EndAttack);

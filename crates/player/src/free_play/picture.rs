@@ -99,7 +99,10 @@ impl FreePlay {
             let guide_advice = step_advice.or_else(|| guide.prompt(&situation, self.later));
             guide_advice.or_else(|| (self.later?.advice)(&situation))
         };
-        let mut advice = experiment_advice.unwrap_or_else(|| situation.advice(prompt));
+        // The guide explains the result on which it pauses, and its next scene repairs the cluster.
+        let is_on_result = moment.as_ref().is_some_and(|moment| moment.pause.is_some());
+        let advising = Situation { is_at_rest: is_at_rest && !is_on_result, ..situation };
+        let mut advice = experiment_advice.unwrap_or_else(|| advising.advice(prompt));
         let is_from_link =
             self.undo.is_empty() && self.redo.is_empty() && session.given() > 0 && guide.topic == Topic::Off;
         if is_from_link && is_at_rest && advice.offer.is_none() && self.mode.attack().is_none() {

@@ -8,7 +8,8 @@ use replicarium_engine::text::counted;
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use replicarium_table::opening::finish;
-use replicarium_table::origin::{is_untouched, is_website};
+use replicarium_table::origin::{is_untouched, website_guide};
+use replicarium_table::website::WebsiteGuide;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -16,15 +17,15 @@ use super::guide::sample::is_sample_text;
 use super::guide::{Guide, Topic};
 use super::undo::UndoStep;
 use super::{FreePlay, Progress};
-use crate::source::{self, Source, WEBSITE_ROUTE};
+use crate::source::{self, Source};
 use crate::undo::{RedoStack, UndoStack};
 
 /// The run, in the format of saved runs.
 const RUN: &str = "";
 /// The number of the guide's step, or 0, and the number of commands before it.
 const GUIDE: &str = "-guide";
-/// This is added to the number of a step of the website's guide.
-const WEBSITE_OFFSET: usize = 10;
+/// This is added to the number of a step, for each guide before its own.
+const GUIDE_OFFSET: usize = 10;
 /// [`UNDO_VERSION`], the progress and the undo stack, in postcard.
 const UNDO: &str = "-undo";
 /// [`UNDO_VERSION`] and the redo stack, in postcard.
@@ -154,7 +155,7 @@ impl Record {
     /// The fragment of the page on which its run began. None if that can't be opened.
     pub(super) fn page(&self) -> Option<&'static str> {
         let session = finish(Source::Saved(self.run()?).opening().ok()?).ok()?;
-        Some(if is_website(&session) { WEBSITE_ROUTE } else { "" })
+        Some(website_guide(&session).map_or("", WebsiteGuide::route))
     }
 
     /// What the reload has lost.
@@ -170,7 +171,7 @@ impl Record {
 
     fn guide(&self) -> Option<Guide> {
         let (number, since) = self.guide.as_ref()?.split_once(' ')?;
-        let mut topics = Topic::STEPS.into_iter().chain(Topic::WEBSITE_STEPS);
+        let mut topics = Topic::GUIDES.into_iter().flatten().copied();
         let topic = topics.find(|topic| Some(stored_number(*topic)) == number.parse().ok());
         Some(Guide::at(topic.unwrap_or(Topic::Off), since.parse().ok()?))
     }
@@ -185,7 +186,8 @@ impl Record {
 }
 
 fn stored_number(topic: Topic) -> usize {
-    topic.number().map_or(0, |number| if topic.is_of_website() { WEBSITE_OFFSET + number } else { number })
+    let earlier_guides = Topic::GUIDES.iter().take_while(|steps| !steps.contains(&topic)).count();
+    topic.number().map_or(0, |number| GUIDE_OFFSET * earlier_guides + number)
 }
 
 fn encode(steps: &impl Serialize) -> Option<String> {

@@ -1,6 +1,7 @@
 //! What the button beside free play's advice can do.
 
 use replicarium_engine::client::ReadTarget;
+use replicarium_engine::sim::ZoneId;
 pub(crate) use replicarium_table::advice::Step as TableStep;
 
 pub(crate) type Advice = replicarium_table::advice::Advice<Step>;
@@ -10,7 +11,7 @@ pub(crate) enum Step {
     Table(TableStep),
     /// Prepares the cluster for the website's guide.
     Scene(Scene),
-    /// Kills each server in turn, in a copy of the cluster.
+    /// Kills each server in turn, or switches off each zone, in a copy of the cluster.
     KillEach,
     WriteTwice(String),
     TryPairs,
@@ -46,6 +47,22 @@ pub(crate) struct Design {
     pub waits_for_acks: bool,
     /// Otherwise every server has the file.
     pub has_one_copy: bool,
+    /// None if it doesn't matter where the parts run.
+    pub layout: Option<&'static Layout>,
+}
+
+/// Where the parts of a design run. A server is given by its index in `zones`, since the visitor may have replaced it.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Layout {
+    /// The words above its chart.
+    pub title: &'static str,
+    /// The zone of each server.
+    pub zones: &'static [ZoneId],
+    pub balancers: &'static [usize],
+    pub instances: &'static [usize],
+    pub primary: usize,
+    /// Without any, the coordinator is outside all zones.
+    pub coordinator: &'static [usize],
 }
 
 /// What starts an experiment of the guide.
@@ -57,6 +74,9 @@ pub(crate) enum Trigger {
     ShareLoad,
     /// Changes the website's file.
     Write,
+    /// Kills the balancer that holds the address.
+    KillBalancer,
+    CutPower(ZoneId),
 }
 
 /// One press that gives the cluster a design, and may then start an experiment.

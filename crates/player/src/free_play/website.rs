@@ -4,7 +4,7 @@ use replicarium_table::grid::Grid;
 use replicarium_table::opening::NOT_LOADED;
 use replicarium_table::view::ControlScope;
 
-use super::guide::{Guide, Topic, WebsiteStep};
+use super::guide::{Guide, Topic};
 use super::kill_test::KillTest;
 use super::mode::Mode;
 use super::{FreePlay, Picture, begin_action};
@@ -44,8 +44,8 @@ impl FreePlay {
     }
 
     pub(crate) fn begin_kill_test(&mut self) {
-        let Some(later) = self.later else { return };
-        let test = KillTest::new(&self.session, (later.kill_each)(&self.session));
+        let (Some(later), Topic::Website(step)) = (self.later, self.progress.guide.topic) else { return };
+        let test = KillTest::new(&self.session, (later.kill_each)(step, &self.session));
         self.mode = test.map_or_default(|test| Mode::KillTest(Box::new(test)));
         self.announcer.restart();
         self.show_jump();
@@ -57,7 +57,7 @@ impl FreePlay {
         let has_changed = test.tick(&self.session, &self.picture.table, frame_ms);
         if test.has_passed() {
             self.memory.keep_kills(test.kills());
-            self.set_guide(Guide::at(Topic::Website(WebsiteStep::Finished), self.session.given()));
+            self.set_guide(Guide::at(self.progress.guide.topic.next(), self.session.given()));
             return true;
         }
         self.show_frame(has_changed)

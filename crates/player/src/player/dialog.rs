@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_table::backup::RestorePreview;
+use replicarium_table::website::WebsiteGuide;
 
 use super::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage, Upload};
 use crate::free_play::guide::Topic;
@@ -32,7 +33,7 @@ pub(crate) enum Sheet {
     /// The steps of the guide that is at this one.
     Steps(Topic),
     Recap,
-    WebsiteRecap,
+    WebsiteRecap(WebsiteGuide),
     /// The message would end a story's run, in which the visitor has written these files.
     Leave {
         files: Vec<String>,
@@ -70,7 +71,7 @@ impl Sheet {
                 Control::new("leave-confirm", "Leave anyway", Message::Confirm),
             ],
             Self::Steps(current) => current.steps().iter().copied().map(step_control).collect(),
-            Self::Recap | Self::WebsiteRecap => vec![
+            Self::Recap | Self::WebsiteRecap(_) => vec![
                 Control::new("guide-search", "Try to break it", SearchMessage::Begin),
                 Control::new("guide-demo", "Make a demo", Message::MakeDemo),
             ],

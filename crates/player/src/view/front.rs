@@ -9,6 +9,7 @@ use replicarium_session::Session;
 use replicarium_stage::style::Icon;
 use replicarium_table::opening::NOT_LOADED;
 use replicarium_table::origin;
+use replicarium_table::website::WebsiteGuide;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
@@ -34,12 +35,13 @@ use crate::parts::{NotLoaded, part, with_reader};
 use crate::player::effect::Report;
 use crate::player::message::{FreePlayMessage, RunMessage};
 use crate::player::story::Story;
-use crate::source::{Source, WEBSITE_ROUTE};
+use crate::source::Source;
 use crate::subject::is_table_story;
 use crate::walkthrough::Walkthrough;
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
 const WEBSITE_TITLE: &str = "Keep a website up. See what its visitors get.";
+const DATA_CENTRE_TITLE: &str = "Survive a data centre. See what its visitors get.";
 pub(crate) const BUTTONS: [Button; 11] = [
     Button::Write,
     Button::Add,
@@ -320,8 +322,8 @@ impl Front {
     }
 
     fn offer(&self, ctx: &Context<Self>) -> Option<Html> {
-        let is_shown =
-            self.has_offer && ["", WEBSITE_ROUTE].contains(&self.fragment.as_str()) && self.examples.is_none();
+        let is_guide = self.fragment.is_empty() || WebsiteGuide::from_route(&self.fragment).is_some();
+        let is_shown = self.has_offer && is_guide && self.examples.is_none();
         self.saved_run.as_ref().filter(|_| is_shown)?.offer(ctx.link().callback(|()| Message::Adopted))
     }
 
@@ -338,14 +340,16 @@ impl Front {
             _ if self.examples.is_some() => "Examples",
             Some(scenario) => &scenario.title,
             None if address::is_route(&self.fragment) => database::TITLE,
-            None if self.fragment == WEBSITE_ROUTE || self.is_shared_website() => WEBSITE_TITLE,
-            None => self.story_title.as_deref().unwrap_or(TAGLINE),
+            None => match WebsiteGuide::from_route(&self.fragment).or_else(|| self.shared_website()) {
+                Some(WebsiteGuide::Instances) => WEBSITE_TITLE,
+                Some(WebsiteGuide::DataCentre) => DATA_CENTRE_TITLE,
+                None => self.story_title.as_deref().unwrap_or(TAGLINE),
+            },
         }
     }
 
-    fn is_shared_website(&self) -> bool {
-        let is_website = self.run.read(|player| player.mode().session().is_some_and(origin::is_website));
-        self.story_title.is_none() && is_website == Some(true)
+    fn shared_website(&self) -> Option<WebsiteGuide> {
+        self.run.session(origin::website_guide)?.filter(|_| self.story_title.is_none())
     }
 
     fn examples_page(&self, ctx: &Context<Self>) -> Option<Html> {

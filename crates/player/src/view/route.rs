@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use replicarium_scenario::Scenario;
+use replicarium_table::website::WebsiteGuide;
 use yew::prelude::*;
 
 use super::examples::EXAMPLES;
 use super::loading;
 use super::player::sheets::GUIDE;
 use super::saved_run::SavedRun;
-use crate::source::{self, STORIES, Source, WEBSITE_ROUTE};
+use crate::source::{self, STORIES, Source};
 
 /// The run of a fragment, unless its part is still missing. `static/route.js` sends all other fragments to the lab.
 pub(super) fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Result<Source, String>> {
@@ -19,8 +20,8 @@ pub(super) fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Res
     if fragment.starts_with("#/view/") {
         return STORIES.get().map(|_| Ok(Source::Link(fragment.to_owned())));
     }
-    if fragment == WEBSITE_ROUTE {
-        return GUIDE.get().map(|_| source::website());
+    if let Some(guide) = WebsiteGuide::from_route(fragment) {
+        return GUIDE.get().map(|_| source::website(guide));
     }
     let scenario = match fragment.strip_prefix("#/example/") {
         Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
@@ -31,7 +32,7 @@ pub(super) fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Res
 
 /// Downloads the part that [`source()`] lacks.
 pub(super) fn wait_for_source(fragment: &str, saved_run: &SavedRun, done: Callback<()>) -> Html {
-    if fragment == WEBSITE_ROUTE && saved_run.record().run().is_none() {
+    if WebsiteGuide::from_route(fragment).is_some() && saved_run.record().run().is_none() {
         loading::wait_for(&GUIDE, done)
     } else if STORIES.get().is_none() {
         loading::wait_for(&STORIES, done)

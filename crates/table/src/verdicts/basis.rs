@@ -4,11 +4,15 @@
 //! whatever the engine gains is part of it, unless it is removed here.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::sim::{FileId, ServerId, Span, Time};
+use replicarium_engine::sim::{FileId, MessageId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{Command, OperationKind, ServerView, ServiceDescription, View, WorldSettings};
+use replicarium_engine::world::{
+    Command, MessageView, OperationKind, ServerView, ServiceDescription, View, WorldSettings,
+};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
+
+use crate::grid::is_drawn;
 
 /// A shorter backlog on a link comes and goes with single messages.
 const BACKLOG_UNIT: Span = Span::from_millis(50);
@@ -24,6 +28,8 @@ pub(super) struct Basis {
     files: Vec<File>,
     /// How often the longest backlog on a link has doubled.
     congestion: Option<u32>,
+    /// The present, while a coordinator of several nodes admits a new copy. No view shows how far its nodes have agreed.
+    deciding_at: Option<Time>,
 }
 
 /// A file without its contents and versions.
@@ -35,6 +41,8 @@ struct File {
     members: Vec<ServerId>,
     /// The size of each intact copy.
     sizes: Vec<(ServerId, usize)>,
+    /// While a member lacks the file, each message of its transfer can decide whether a kill would lose it.
+    transfers: Vec<MessageId>,
     /// The sizes that open requests are about to change it to. A deletion has none.
     coming_sizes: Vec<Option<usize>>,
 }
@@ -46,7 +54,11 @@ impl Basis {
             world.service_names().filter_map(|name| world.describe_service(name)).collect();
         let mut changes = session.command_history();
         changes.retain(|timed| !is_request(&timed.command));
+        let coordinator = &view.coordinator;
+        let is_deciding =
+            coordinator.nodes.len() > 1 && coordinator.groups.iter().any(|group| !group.joining.is_empty());
         Self {
+            deciding_at: is_deciding.then_some(view.now),
             view: without_requests(view.clone()),
             settings: world.settings().clone(),
             files: services.iter().filter_map(|service| Some(File::new(service.reads?, session, view))).collect(),
@@ -92,11 +104,18 @@ impl File {
         let coming = changes.map(|one| session.written_by(one.id).map(|content| content.bytes().len()));
         let described = session.describe(file);
         let members = described.iter().flat_map(|file| &file.holders).filter(|holder| holder.is_member);
+        let members: Vec<ServerId> = members.map(|holder| holder.server).collect();
+        let is_joining = view.coordinator.groups.iter().any(|group| !group.joining.is_empty());
+        let is_spreading = is_joining || members.iter().any(|member| sizes.iter().all(|(holder, _)| holder != member));
+        let is_transfer = |message: &&MessageView| {
+            is_spreading && is_drawn(message) && !message.doomed && !session.world().carries_traffic(message.id)
+        };
         Self {
             exists,
+            transfers: view.messages.iter().filter(is_transfer).map(|message| message.id).collect(),
             is_reachable: row.is_some_and(|row| row.is_reachable),
             leader: described.as_ref().and_then(|file| file.leader),
-            members: members.map(|holder| holder.server).collect(),
+            members,
             coming_sizes: coming.filter(is_new).collect(),
             sizes,
         }

@@ -1,5 +1,5 @@
-//! The six steps of a first visit, and those of the website. A guide only knows its step: each prompt follows from the present state, so it stays
-//! true and possible whatever the visitor does in between.
+//! The six steps of a first visit, and those of the two guides with a website. A guide only knows its step: each prompt
+//! follows from the present state, so it stays true and possible whatever the visitor does in between.
 
 pub(crate) mod acks;
 pub(super) mod headline;
@@ -22,8 +22,9 @@ use replicarium_table::grid::Grid;
 use replicarium_table::grid::column::Column;
 use replicarium_table::grid::row::{FileRow, Status};
 use replicarium_table::monitor::Monitor;
-use replicarium_table::origin::is_website;
+use replicarium_table::origin::website_guide;
 use replicarium_table::verdicts::Verdicts;
+use replicarium_table::website::WebsiteGuide;
 use serde::{Deserialize, Serialize};
 
 use self::website::{GuideFrame, Kill, Memory};
@@ -52,6 +53,38 @@ pub(crate) enum WebsiteStep {
     Consistency,
     SinglePoints,
     Finished,
+    OneBalancer,
+    BalancerStandby,
+    Zones,
+    Majority,
+    EachZone,
+    EachZoneFinished,
+}
+
+impl WebsiteStep {
+    pub(crate) fn guide(self) -> WebsiteGuide {
+        if self < Self::OneBalancer { WebsiteGuide::Instances } else { WebsiteGuide::DataCentre }
+    }
+
+    /// The last step of its guide.
+    fn puzzle(self) -> Self {
+        match self.guide() {
+            WebsiteGuide::Instances => Self::SinglePoints,
+            WebsiteGuide::DataCentre => Self::EachZone,
+        }
+    }
+
+    /// What follows once that puzzle is solved.
+    fn finished(self) -> Self {
+        match self.guide() {
+            WebsiteGuide::Instances => Self::Finished,
+            WebsiteGuide::DataCentre => Self::EachZoneFinished,
+        }
+    }
+
+    fn is_finished(self) -> bool {
+        self == self.finished()
+    }
 }
 
 impl Topic {
@@ -63,6 +96,14 @@ impl Topic {
         Self::Website(WebsiteStep::Consistency),
         Self::Website(WebsiteStep::SinglePoints),
     ];
+    pub(crate) const DATA_CENTRE_STEPS: [Self; 5] = [
+        Self::Website(WebsiteStep::OneBalancer),
+        Self::Website(WebsiteStep::BalancerStandby),
+        Self::Website(WebsiteStep::Zones),
+        Self::Website(WebsiteStep::Majority),
+        Self::Website(WebsiteStep::EachZone),
+    ];
+    pub(crate) const GUIDES: [&'static [Self]; 3] = [&Self::STEPS, &Self::WEBSITE_STEPS, &Self::DATA_CENTRE_STEPS];
     pub(crate) const STEPS: [Self; 6] =
         [Self::FirstLoss, Self::Failover, Self::Repair, Self::Acks, Self::Backups, Self::Challenge];
 
@@ -72,7 +113,15 @@ impl Topic {
 
     /// The steps of its guide.
     pub(crate) fn steps(self) -> &'static [Self] {
-        if self.is_of_website() { &Self::WEBSITE_STEPS } else { &Self::STEPS }
+        Self::steps_of_guide(if let Self::Website(step) = self { Some(step.guide()) } else { None })
+    }
+
+    fn steps_of_guide(guide: Option<WebsiteGuide>) -> &'static [Self] {
+        match guide {
+            None => &Self::STEPS,
+            Some(WebsiteGuide::Instances) => &Self::WEBSITE_STEPS,
+            Some(WebsiteGuide::DataCentre) => &Self::DATA_CENTRE_STEPS,
+        }
     }
 
     /// Its number, from 1. None if the guide is over.
@@ -92,17 +141,21 @@ impl Topic {
             Self::Repair => "Repair",
             Self::Acks => "Replication",
             Self::Backups => "Backups",
-            Self::Challenge | Self::Website(WebsiteStep::SinglePoints) => "Your turn",
+            Self::Challenge | Self::Website(WebsiteStep::SinglePoints | WebsiteStep::EachZone) => "Your turn",
             Self::Website(WebsiteStep::OneInstance) => "One instance",
             Self::Website(WebsiteStep::SharedLoad) => "Speed",
             Self::Website(WebsiteStep::SpareCapacity) => "Capacity",
             Self::Website(WebsiteStep::Consistency) => "Consistency",
-            Self::Finished | Self::Off | Self::Website(WebsiteStep::Finished) => "",
+            Self::Website(WebsiteStep::OneBalancer) => "Load balancer",
+            Self::Website(WebsiteStep::BalancerStandby) => "Standby",
+            Self::Website(WebsiteStep::Zones) => "Zones",
+            Self::Website(WebsiteStep::Majority) => "Who decides?",
+            Self::Finished | Self::Off | Self::Website(WebsiteStep::Finished | WebsiteStep::EachZoneFinished) => "",
         }
     }
 
     pub(super) fn next(self) -> Self {
-        let finished = if self.is_of_website() { Self::Website(WebsiteStep::Finished) } else { Self::Finished };
+        let finished = if let Self::Website(step) = self { Self::Website(step.finished()) } else { Self::Finished };
         self.number().map_or(Self::Off, |number| self.steps().get(number).copied().unwrap_or(finished))
     }
 }
@@ -115,7 +168,7 @@ pub(crate) struct LaterSteps {
     pub(super) website_moment: fn(WebsiteStep, &Situation<'_>, &mut Memory) -> GuideFrame,
     pub(super) first_design: fn(WebsiteStep) -> Design,
     pub(super) play_scene: fn(&mut Session, Scene) -> Result<(), String>,
-    pub(super) kill_each: fn(&Session) -> Vec<Kill>,
+    pub(super) kill_each: fn(WebsiteStep, &Session) -> Vec<Kill>,
     /// The advice about services and settings, while no guide is shown.
     pub(super) advice: fn(&Situation<'_>) -> Option<Advice>,
     pub(super) update_verdicts: fn(&Verdicts, &Session, &View) -> Verdicts,
@@ -142,7 +195,7 @@ impl Default for Guide {
 impl Guide {
     /// The first step of the guide that goes with a new run.
     pub(crate) fn start(session: &Session) -> Self {
-        Self::at(if is_website(session) { Topic::WEBSITE_STEPS[0] } else { Topic::FirstLoss }, 0)
+        Self::at(Topic::steps_of_guide(website_guide(session))[0], 0)
     }
 
     pub(crate) const fn at(topic: Topic, since: usize) -> Self {
@@ -161,8 +214,8 @@ impl Guide {
         self.since = self.since.min(situation.session.given());
         if let Topic::Website(step) = self.topic {
             // Only the visitor goes on to the next step. A changed solution has to be tested again.
-            if step == WebsiteStep::Finished && !self.commands(situation).is_empty() {
-                self.topic = Topic::Website(WebsiteStep::SinglePoints);
+            if step.is_finished() && !self.commands(situation).is_empty() {
+                self.topic = Topic::Website(step.puzzle());
             }
             return;
         }
@@ -190,7 +243,7 @@ impl Guide {
             self.topic == Topic::Failover && situation.loss.is_some() && self.since == situation.session.given();
         match self.topic {
             _ if shows_first_loss => Topic::FirstLoss,
-            Topic::Website(WebsiteStep::Finished) => Topic::Website(WebsiteStep::SinglePoints),
+            Topic::Website(step) if step.is_finished() => Topic::Website(step.puzzle()),
             topic => topic,
         }
     }

@@ -4,6 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::task::{Context, Poll, Waker};
 
+use replicarium_table::website::WebsiteGuide;
+
 use crate::free_play::saved::Storage;
 use crate::free_play::saver::Database;
 
@@ -13,12 +15,12 @@ pub(super) struct Tab {
     pub(super) texts: BTreeMap<String, String>,
     pub(super) quota: usize,
     /// Whether its address is that of the website.
-    pub(super) is_website: bool,
+    pub(super) guide: Option<WebsiteGuide>,
 }
 
 impl Default for Tab {
     fn default() -> Self {
-        Self { texts: BTreeMap::new(), quota: 5 << 20, is_website: false }
+        Self { texts: BTreeMap::new(), quota: 5 << 20, guide: None }
     }
 }
 

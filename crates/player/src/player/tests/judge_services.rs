@@ -3,7 +3,7 @@
 use replicarium_engine::client::Outcome;
 use replicarium_engine::sim::{Content, ServerId, Span, Time};
 use replicarium_engine::world::ledger::{ServiceRow, ServiceVerdict};
-use replicarium_engine::world::{Command, Duty, Placement};
+use replicarium_engine::world::{Command, Duty, Placement, ServerStatus};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_table::Table;
@@ -26,10 +26,25 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
     let verdict = trouble.as_ref().map(|trouble| trouble.verdict);
     let is_down = verdict == Some(ServiceVerdict::Down);
     let is_cut = |server: &ServerId| {
-        view.client_cuts.iter().any(|link| link.cut && [link.first, link.second].contains(&(*server).into()))
+        let links = if described.balancers.is_empty() { &view.client_cuts } else { &view.links };
+        let is_entry_cut = described.balancers.iter().any(|balancer| {
+            balancer.has_visitors
+                && view.client_cuts.iter().any(|link| link.cut && link.first == balancer.server.into())
+        });
+        is_entry_cut || links.iter().any(|link| link.cut && [link.first, link.second].contains(&(*server).into()))
     };
     match fact {
         ServiceFact::Down | ServiceFact::Guide(GuideFact::Unanswered | GuideFact::WouldStop(_)) => is_down,
+        ServiceFact::NoBalancer => {
+            let is_up = |server| {
+                view.servers
+                    .iter()
+                    .any(|one| one.id == server && one.status == replicarium_engine::world::ServerStatus::Up)
+            };
+            is_down
+                && !described.balancers.is_empty()
+                && described.balancers.iter().all(|balancer| !is_up(balancer.server))
+        }
         ServiceFact::Starting => is_down && session.world().lasting_service_trouble(name).is_none(),
         ServiceFact::AwaitsFailover { .. } => {
             let later = session.world().lasting_service_trouble(name);
@@ -47,23 +62,43 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
             verdict == Some(ServiceVerdict::Overloaded) && active.iter().all(|server| does(server, Duty::Serves))
         }
         ServiceFact::Guide(GuideFact::WouldOverload(_)) => verdict == Some(ServiceVerdict::Overloaded),
-        ServiceFact::Guide(GuideFact::Killing(server)) => {
-            session.commands().last().is_some_and(|last| last.command == Command::Kill { server: *server })
+        ServiceFact::Guide(GuideFact::Killing(target)) => {
+            session.commands().last().is_some_and(|last| last.command == target.fault())
         }
         // All other facts say that the service works.
         _ if verdict.is_some() => false,
         ServiceFact::TookOver(server) | ServiceFact::Replaced(server) => serve(&[*server]),
-        ServiceFact::Guide(GuideFact::Goal) => true,
+        ServiceFact::Guide(GuideFact::Goal | GuideFact::ZoneGoal) => true,
+        ServiceFact::Guide(GuideFact::BalancerOn(servers)) => {
+            described.balancers.iter().map(|one| &one.server).eq(servers)
+        }
+        ServiceFact::Guide(GuideFact::CoordinatorOn(servers)) => {
+            let hosts: Vec<ServerId> = view.coordinator.nodes.iter().filter_map(|node| node.server).collect();
+            hosts.len() == servers.len() && servers.iter().all(|server| hosts.contains(server))
+        }
+        ServiceFact::Guide(GuideFact::TookAddress(server)) => {
+            session.world().traffic(described.id).iter().rev().find_map(|call| call.balancer) == Some(*server)
+        }
+        ServiceFact::Guide(GuideFact::SurvivedOutage(zone)) => {
+            view.servers.iter().all(|server| server.zone != *zone || server.status != ServerStatus::Up)
+                && calls_after(session, name, &[]).are_all_served()
+        }
+        ServiceFact::Guide(GuideFact::SurvivesEachZone) => view.servers.iter().all(|server| {
+            let outage = TimedCommand { at: Time::ZERO, command: Command::ZoneOutage { zone: server.zone } };
+            calls_after(session, name, &[outage]).are_all_served()
+        }),
         ServiceFact::Guide(GuideFact::Copes(servers)) => serve(servers),
         ServiceFact::Guide(GuideFact::WritesTo(server)) => {
             described.reads.and_then(|file| session.describe(file)?.leader) == Some(*server)
         }
         ServiceFact::Guide(GuideFact::StaleRead) => has_stale_read(session, name),
         ServiceFact::Guide(GuideFact::NoStaleRead) => !has_stale_read(session, name),
-        ServiceFact::Guide(GuideFact::SurvivesEachKill) => view.servers.iter().all(|server| {
-            let kill = TimedCommand { at: Time::ZERO, command: Command::Kill { server: server.id } };
-            calls_after(session, name, &[kill]).are_all_served()
-        }),
+        ServiceFact::Guide(GuideFact::SurvivesEachKill | GuideFact::NoSinglePoint) => {
+            view.servers.iter().all(|server| {
+                let kill = TimedCommand { at: Time::ZERO, command: Command::Kill { server: server.id } };
+                calls_after(session, name, &[kill]).are_all_served()
+            })
+        }
         ServiceFact::Shared(servers) => described.shares_load && serve(servers),
         ServiceFact::Reads(target) => described.read_from == *target,
         ServiceFact::Runs { active, standbys } => {

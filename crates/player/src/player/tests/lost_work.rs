@@ -7,6 +7,7 @@ use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Session};
+use replicarium_table::website::WebsiteGuide;
 
 use super::S3;
 use super::browser::{Tab, finish};
@@ -123,7 +124,11 @@ fn a_cluster_opens_on_its_own_page_and_keeps_the_one_that_waits_there() {
         website.send(RunMessage::Act(Action::WriteFile("menu".to_owned(), Content::new(b"Tea"))));
         let mut front = website.new_tab();
         front.write("a");
-        let mut left = Visitor::open_with(Tab { is_website: true, ..Tab::default() }, Rc::clone(&front.disk), LOADED);
+        let mut left = Visitor::open_with(
+            Tab { guide: Some(WebsiteGuide::Instances), ..Tab::default() },
+            Rc::clone(&front.disk),
+            LOADED,
+        );
         let ids = left.offered();
         let pages: Vec<_> = ids.iter().map(|id| finish(page_for(id, &*left.disk))).collect();
         assert_eq!(pages, [Some(""), Some("#/website")]);

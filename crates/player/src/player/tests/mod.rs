@@ -12,6 +12,7 @@ mod judge_services;
 mod lines;
 mod lost_work;
 mod own_files;
+mod parts;
 mod picture;
 mod presenter;
 mod random;

@@ -20,7 +20,7 @@ impl Visitor {
             steps.extend(self.free_play().picture().shown_topic.number());
             self.try_send(FreePlayMessage::Advance).unwrap();
             check_page(self).unwrap();
-            if matches!(self.sheet(), Some(Sheet::Recap | Sheet::WebsiteRecap)) {
+            if matches!(self.sheet(), Some(Sheet::Recap | Sheet::WebsiteRecap(_))) {
                 steps.dedup();
                 return steps;
             }
@@ -36,8 +36,8 @@ impl Visitor {
     }
 }
 
-fn guides() -> [Visitor; 2] {
-    [Visitor::guided(), Visitor::at_website()]
+fn guides() -> [Visitor; 3] {
+    [Visitor::guided(), Visitor::at_website(), Visitor::at_data_centre()]
 }
 
 #[test]

@@ -440,8 +440,12 @@ impl RandomVisitor {
 
 /// The seed also says on which page and at which step the visitor begins to stray.
 fn visit(seed: usize) -> Result<BTreeSet<&'static str>, String> {
-    let (page, steps) =
-        if seed % 4 == 3 { (Visitor::at_website(), Topic::WEBSITE_STEPS) } else { (Visitor::guided(), Topic::STEPS) };
+    let page = match seed % 16 {
+        3 | 11 | 15 => Visitor::at_website(),
+        2 => Visitor::at_data_centre(),
+        _ => Visitor::guided(),
+    };
+    let steps = page.topic().steps();
     let mut visitor = RandomVisitor {
         tab: Checked { visitor: page, own_files: OwnFiles::default() },
         random: Pcg64::seed_from_u64(seed as u64),

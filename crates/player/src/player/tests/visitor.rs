@@ -8,9 +8,9 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_table::Overview;
-use replicarium_table::advice::Advice;
 use replicarium_table::grid::Grid;
 use replicarium_table::grid::row::FileRow;
+use replicarium_table::website::WebsiteGuide;
 
 use super::browser::{Disk, Tab, finish};
 use crate::action::Action;
@@ -18,6 +18,7 @@ use crate::free_play::FreePlay;
 use crate::free_play::guide::Topic;
 use crate::free_play::saved::Record;
 use crate::free_play::saver::Saver;
+use crate::free_play::step::Advice;
 use crate::options::Options;
 use crate::overview::Narrated as _;
 use crate::player::dialog::{Dialog, Sheet};
@@ -60,7 +61,11 @@ impl Visitor {
     }
 
     pub(super) fn at_website() -> Self {
-        Self::open(Tab { is_website: true, ..Tab::default() }, LOADED)
+        Self::open(Tab { guide: Some(WebsiteGuide::Instances), ..Tab::default() }, LOADED)
+    }
+
+    pub(super) fn at_data_centre() -> Self {
+        Self::open(Tab { guide: Some(WebsiteGuide::DataCentre), ..Tab::default() }, LOADED)
     }
 
     pub(super) fn after_opening() -> Self {
@@ -89,8 +94,8 @@ impl Visitor {
     fn start(tab: Tab, disk: Rc<Disk>, saver: Saver, environment: Environment) -> Self {
         assert!(finish(STORIES.load()).is_ok());
         let record = Record::clone(&saver.record());
-        let first = if tab.is_website {
-            source::website().unwrap()
+        let first = if let Some(guide) = tab.guide {
+            source::website(guide).unwrap()
         } else {
             Source::from_scenario(Arc::new(Scenario::free_play()))
         };
@@ -192,7 +197,7 @@ impl Visitor {
     }
 
     pub(super) fn advice(&self) -> &Advice {
-        &self.free_play().picture().table.advice
+        &self.free_play().picture().advice
     }
 
     pub(super) fn row(&self, name: &str) -> &FileRow {

@@ -25,19 +25,19 @@ use crate::player::message::{FreePlayMessage, Message, RunMessage};
 use crate::player::mode::Mode;
 
 impl Visitor {
-    fn evidence(&self) -> &Evidence {
+    pub(super) fn evidence(&self) -> &Evidence {
         self.free_play().picture().table.evidence.as_ref().expect("the guide is shown")
     }
 
-    fn samples(&self) -> Vec<String> {
+    pub(super) fn samples(&self) -> Vec<String> {
         self.evidence().samples.iter().map(Sample::sentence).collect()
     }
 
-    fn step(&self) -> Option<usize> {
+    pub(super) fn step(&self) -> Option<usize> {
         self.free_play().picture().shown_topic.number()
     }
 
-    fn await_offer(&mut self) -> String {
+    pub(super) fn await_offer(&mut self) -> String {
         self.wait_until(|visitor| visitor.advice().offer.is_some());
         check_page(self).unwrap();
         self.advice().offer.clone().unwrap().label
@@ -199,7 +199,7 @@ fn the_puzzle_gives_hints_only_on_request_and_is_solved_and_tested_in_three_pres
     let samples = &visitor.evidence().samples;
     assert!(samples.len() == 3 && samples.iter().all(|one| one.count(Answer::Failed) == 0), "{:?}", visitor.samples());
     visitor.press_offer("Finish the guide");
-    assert!(matches!(visitor.sheet(), Some(Sheet::WebsiteRecap)));
+    assert!(matches!(visitor.sheet(), Some(Sheet::WebsiteRecap(_))));
 }
 
 #[test]

@@ -1,20 +1,21 @@
-//! What the gallery says about a story, or about the website's guide.
+//! What the gallery says about a story, or about a guide.
 
 use std::sync::{Arc, LazyLock};
 
 use replicarium_engine::sim::Span;
 use replicarium_scenario::Scenario;
 use replicarium_table::opening::with_settings;
-use replicarium_table::website;
+use replicarium_table::website::WebsiteGuide;
 
-use crate::gallery::{GALLERY, WEBSITE};
+use crate::gallery::{GALLERY, is_guide};
 use crate::view::thumbnail::ShownMoment;
 
 /// The website has no story, so its picture shows the first visitors.
 const WEBSITE_MOMENT: ShownMoment = ShownMoment::At(Span::from_millis(300));
 
-static WEBSITE_SCENARIO: LazyLock<Option<Arc<Scenario>>> =
-    LazyLock::new(|| with_settings(&Scenario::free_play(), &website::settings()).ok().map(Arc::new));
+static GUIDE_SCENARIOS: LazyLock<[Option<Arc<Scenario>>; 2]> = LazyLock::new(|| {
+    WebsiteGuide::ALL.map(|guide| with_settings(&Scenario::free_play(), &guide.settings()).ok().map(Arc::new))
+});
 
 #[derive(Clone, Copy)]
 pub(super) struct Example {
@@ -27,14 +28,18 @@ pub(super) struct Example {
 
 impl Example {
     pub(super) fn from_slug(slug: &'static str) -> Option<Self> {
-        if slug == WEBSITE {
-            return Some(Self {
-                slug,
-                title: "Keep a website up",
-                teaches: "Spread live visitors over several servers, so that the site survives a failure.",
-                story: "",
-                scenario: WEBSITE_SCENARIO.as_ref()?,
-            });
+        if let Some(guide) = WebsiteGuide::from_slug(slug) {
+            let (title, teaches) = match guide {
+                WebsiteGuide::Instances => (
+                    "Keep a website up",
+                    "Spread live visitors over several servers, so that the site survives a failure.",
+                ),
+                WebsiteGuide::DataCentre => (
+                    "Survive a data centre",
+                    "Kill the load balancer, cut the power in a zone, and find out who decides.",
+                ),
+            };
+            return Some(Self { slug, title, teaches, story: "", scenario: GUIDE_SCENARIOS[guide as usize].as_ref()? });
         }
         let scenario = Scenario::by_slug(slug)?;
         Some(Self { slug, title: &scenario.title, teaches: &scenario.teaches, story: &scenario.story, scenario })
@@ -45,7 +50,7 @@ impl Example {
     }
 
     pub(super) fn address(self) -> String {
-        format!("#/{}{}", if self.slug == WEBSITE { "" } else { "example/" }, self.slug)
+        format!("#/{}{}", if is_guide(self.slug) { "" } else { "example/" }, self.slug)
     }
 }
 
@@ -58,9 +63,10 @@ mod tests {
     fn every_example_has_a_picture_of_its_own() {
         let mut pictures: Vec<(&str, Picture)> = Vec::new();
         let mut alike = Vec::new();
-        for example in GALLERY.stories().chain([WEBSITE]).filter_map(Example::from_slug) {
+        for example in GALLERY.stories().chain(WebsiteGuide::ALL.map(WebsiteGuide::slug)).filter_map(Example::from_slug)
+        {
             let slug = example.slug;
-            assert!(slug == WEBSITE || GALLERY.key_step(slug).is_some(), "{slug} has no key step");
+            assert!(is_guide(slug) || GALLERY.key_step(slug).is_some(), "{slug} has no key step");
             let picture = Picture::new(example.scenario, example.key_moment());
             let picture = picture.unwrap_or_else(|| panic!("{slug} doesn't reach its key step"));
             alike.extend(pictures.iter().filter(|(_, other)| *other == picture).map(|(other, _)| (*other, slug)));

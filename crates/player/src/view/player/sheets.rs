@@ -3,6 +3,7 @@
 use replicarium_engine::text::listed;
 use replicarium_table::view::verbatim::verbatim;
 use replicarium_table::view::{SERVICE_VIEWS, ServiceViews};
+use replicarium_table::website::WebsiteGuide;
 use yew::prelude::*;
 
 use super::screen::Screen;
@@ -32,7 +33,7 @@ pub(super) fn title(sheet: &Sheet) -> &'static str {
         Sheet::Replace(_) => backup_question::REPLACE_TITLE,
         Sheet::Overwrite(_) => overwrite_question::TITLE,
         Sheet::Steps(_) => "Open a step",
-        Sheet::Recap | Sheet::WebsiteRecap => "What you saw",
+        Sheet::Recap | Sheet::WebsiteRecap(_) => "What you saw",
         Sheet::Leave { .. } => "Leave your files behind?",
     }
 }
@@ -42,7 +43,8 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
     let question = match sheet {
         Sheet::Steps(current) => return steps(screen, sheet, *current),
         Sheet::Recap => return recap(buttons),
-        Sheet::WebsiteRecap => return website_recap(buttons),
+        Sheet::WebsiteRecap(WebsiteGuide::Instances) => return website_recap(buttons),
+        Sheet::WebsiteRecap(WebsiteGuide::DataCentre) => return data_centre_recap(buttons),
         Sheet::Restore(preview) => backup_question::restore(preview),
         Sheet::Replace(files) => backup_question::replace(files),
         Sheet::Overwrite(uploads) => overwrite_question::draw(uploads.iter().map(|upload| upload.name.as_str())),
@@ -109,7 +111,24 @@ fn website_recap(buttons: Html) -> Html {
                 <li>{ "A file with one copy is a " }<b>{ "single point of failure" }</b>{ ", however many instances read it." }</li>
             </ul>
             <div class="actions">
-                <a class="button next" href="#/course/keep-the-website-up" data-testid="guide-challenge">{ "Next: A graded challenge" }</a>
+                <a class="button next" href="#/data-centre" data-testid="guide-data-centre">{ "Next: Survive a data centre" }</a>
+                <a class="button" href="#/course/keep-the-website-up" data-testid="guide-challenge">{ "A graded challenge" }</a>
+                { buttons }
+            </div>
+        </>
+    }
+}
+
+fn data_centre_recap(buttons: Html) -> Html {
+    html! {
+        <>
+            <ul class="recap" tabindex="-1" autofocus=true data-testid="recap">
+                <li>{ "A lone " }<b>{ "load balancer" }</b>{ " is a single point of failure. A standby can take over its address." }</li>
+                <li>{ "The servers of a " }<b>{ "zone" }</b>{ " fail together, so each part needs a spare in another zone." }</li>
+                <li>{ "A failover needs a " }<b>{ "majority" }</b>{ " of the coordinator. Two zones can't each have one, so it takes three." }</li>
+            </ul>
+            <div class="actions">
+                <a class="button next" href="#/course/survive-a-data-centre" data-testid="guide-challenge">{ "Next: A graded challenge" }</a>
                 { buttons }
             </div>
         </>

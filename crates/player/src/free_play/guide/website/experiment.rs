@@ -1,15 +1,15 @@
 //! An experiment is a design and one action. Its result is measured in the run itself, so a reload keeps it.
 
 use replicarium_engine::client::ReadTarget;
-use replicarium_engine::sim::{ServerId, Span, Time};
+use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use replicarium_table::advice::Situation;
 use replicarium_table::evidence::{Sample, StaleRead};
 use replicarium_table::grid::service::{InstanceState, Service};
-use replicarium_table::website::{Design, Trigger};
 
 use super::scene::{REPLICATION, command_of, fits, inspect};
+use crate::free_play::step::{Design, Trigger};
 
 /// After this time, a failover is over, queues are full, and calls without an answer have timed out.
 pub(crate) const OBSERVATION: Span = Span::from_millis(1_200);
@@ -60,7 +60,8 @@ impl Experiment {
     fn is_kind_of(self, command: &Command) -> bool {
         matches!(
             (self.trigger, command),
-            (Trigger::Kill, Command::Kill { .. })
+            (Trigger::Kill | Trigger::KillBalancer, Command::Kill { .. })
+                | (Trigger::CutPower(_), Command::ZoneOutage { .. })
                 | (Trigger::MoreVisitors, Command::SetTraffic { .. })
                 | (Trigger::ShareLoad, Command::SetService { .. })
                 | (Trigger::Write, Command::Write { .. })
@@ -71,7 +72,9 @@ impl Experiment {
     fn started_service(self, command: &Command, before: &Situation<'_>) -> Option<Service> {
         let service = before.grid.shown_service()?;
         let is_trigger = match command {
-            Command::Kill { server } => service.servers(InstanceState::Active).contains(server),
+            Command::Kill { server } if self.trigger == Trigger::Kill => {
+                service.servers(InstanceState::Active).contains(server)
+            }
             _ => command_of(self.trigger, before).as_ref() == Some(command),
         };
         if is_trigger && fits(self.design, before) { Some(service.clone()) } else { None }
@@ -89,18 +92,21 @@ impl Experiment {
             _ => start + OBSERVATION,
         };
         let after = at(before, end);
-        let sample = match command {
-            Command::Kill { server } => Sample::since(start, self.title(Some(*server)), service, &after),
-            _ => Sample::latest(CALLS, self.title(None), service, &after),
+        let sample = if command.is_fault() {
+            Sample::since(start, self.title(Some(command)), service, &after)
+        } else {
+            Sample::latest(CALLS, self.title(None), service, &after)
         };
         let sample = Sample { has_write: self.trigger == Trigger::Write, ..sample };
-        let baseline = Sample::latest(CALLS, format!("{}, running", self.instances()), service, before);
+        let baseline = Sample::latest(CALLS, format!("{}, running", self.design_title()), service, before);
         Some(Outcome { end, sample, baseline, stale_read, is_latest })
     }
 
-    fn instances(self) -> String {
-        let Design { instances, shares_load, .. } = self.design;
-        if shares_load || self.trigger == Trigger::ShareLoad {
+    fn design_title(self) -> String {
+        let Design { instances, shares_load, layout, .. } = self.design;
+        if let Some(layout) = layout {
+            layout.title.to_owned()
+        } else if shares_load || self.trigger == Trigger::ShareLoad {
             format!("{instances} active instances")
         } else if instances == 1 {
             "1 instance".to_owned()
@@ -110,11 +116,12 @@ impl Experiment {
     }
 
     /// The words above its chart.
-    pub(super) fn title(self, killed: Option<ServerId>) -> String {
-        match (self.trigger, killed) {
-            (Trigger::Kill, Some(server)) => format!("{}, {server} killed", self.instances()),
-            (Trigger::Kill, None) => self.instances(),
-            (Trigger::MoreVisitors | Trigger::ShareLoad, _) => format!("{}, many visitors", self.instances()),
+    pub(super) fn title(self, fault: Option<&Command>) -> String {
+        match (self.trigger, fault) {
+            (_, Some(Command::Kill { server })) => format!("{}, {server} killed", self.design_title()),
+            (_, Some(Command::ZoneOutage { zone })) => format!("{}, {zone} off", self.design_title()),
+            (Trigger::Kill | Trigger::KillBalancer | Trigger::CutPower(_), _) => self.design_title(),
+            (Trigger::MoreVisitors | Trigger::ShareLoad, _) => format!("{}, many visitors", self.design_title()),
             (Trigger::Write, _) if self.design.read_from == ReadTarget::Primary => {
                 "Reading from the primary".to_owned()
             }

@@ -1,8 +1,10 @@
-//! The website's guide. Each of its first five steps compares two experiments, and the last is a puzzle.
+//! The two guides with a website. Each step compares two experiments, except for the last, which is a puzzle.
 //!
 //! The run pauses on each result, and only the visitor goes on. What is shown follows from the run's commands.
 
+mod data_centre;
 mod experiment;
+mod layout;
 mod puzzle;
 mod scene;
 
@@ -18,8 +20,9 @@ use replicarium_table::evidence::Evidence;
 use replicarium_table::grid::service::Service;
 use replicarium_table::verdicts::Verdict;
 use replicarium_table::view::ControlScope;
-use replicarium_table::website::{FEW, MANY, WEBSITE};
+use replicarium_table::website::{FEW, MANY, WEBSITE, WebsiteGuide};
 
+use self::data_centre::{Script, Subject};
 pub(crate) use self::experiment::OBSERVATION;
 use self::experiment::{Experiment, Outcome};
 pub(super) use self::puzzle::kill_each;
@@ -36,6 +39,7 @@ const ONE_INSTANCE: Design = Design {
     read_from: ReadTarget::Nearest,
     waits_for_acks: true,
     has_one_copy: false,
+    layout: None,
 };
 const STANDBY: Design = Design { instances: 2, ..ONE_INSTANCE };
 const BUSY_STANDBY: Design = Design { calls_per_second: MANY, ..STANDBY };
@@ -116,21 +120,30 @@ fn experiments(step: WebsiteStep) -> Option<[Experiment; 2]> {
         WebsiteStep::SharedLoad => [of(STANDBY, Trigger::MoreVisitors), of(BUSY_STANDBY, Trigger::ShareLoad)],
         WebsiteStep::SpareCapacity => [of(TWO_ACTIVE, Trigger::Kill), of(THREE_ACTIVE, Trigger::Kill)],
         WebsiteStep::Consistency => [of(NEAREST_COPY, Trigger::Write), of(PRIMARY_COPY, Trigger::Write)],
-        WebsiteStep::SinglePoints | WebsiteStep::Finished => return None,
+        _ => data_centre::scripts(step)?.map(|script| script.experiment),
     })
 }
 
 /// The design with which a step begins.
 pub(super) fn first_design(step: WebsiteStep) -> Design {
-    experiments(step).map_or(PUZZLE, |[problem, _]| problem.design)
+    match (experiments(step), step.guide()) {
+        (Some([problem, _]), _) => problem.design,
+        (None, WebsiteGuide::Instances) => PUZZLE,
+        (None, WebsiteGuide::DataCentre) => data_centre::PUZZLE,
+    }
 }
 
 pub(super) fn moment(step: WebsiteStep, situation: &Situation<'_>, memory: &mut Memory) -> GuideFrame {
     if let Some(advice) = save_own_file(situation) {
         return GuideFrame::off_script(advice);
     }
+    if step.guide() == WebsiteGuide::DataCentre
+        && let Some(advice) = data_centre::restore_nodes(situation)
+    {
+        return GuideFrame::off_script(advice);
+    }
     let Some([problem, cure]) = experiments(step) else {
-        return puzzle::moment(step == WebsiteStep::Finished, situation, memory);
+        return puzzle::moment(step, situation, memory);
     };
     let Some((service, verdict)) =
         situation.grid.shown_service().and_then(|service| Some((service, situation.verdict(service)?)))
@@ -144,17 +157,17 @@ pub(super) fn moment(step: WebsiteStep, situation: &Situation<'_>, memory: &mut 
     let before = of_problem.as_ref().map(|outcome| outcome.sample.clone());
     let mut samples = Vec::from_iter(before);
     let shown = if let Some(outcome) = of_cure.as_ref().filter(is_current) {
-        if step == WebsiteStep::OneInstance {
+        if problem == cure {
             samples = vec![outcome.baseline.clone()];
         }
         website.observe(outcome, Evidence { samples, ..Evidence::default() }, website.after_cure())
     } else if let Some(outcome) = of_problem.as_ref().filter(is_current) {
         website.observe(outcome, Evidence::default(), website.after_problem())
-    } else if step != WebsiteStep::OneInstance && website.has(cure.design) {
+    } else if problem != cure && website.has(cure.design) {
         Some(website.before(cure, Evidence { samples, live: Some(cure.title(None)), ..Evidence::default() }))
     } else if website.has(problem.design) {
         // The second step begins with the result of the first.
-        samples.retain(|_| step == WebsiteStep::Failover);
+        samples.retain(|_| matches!(step, WebsiteStep::Failover | WebsiteStep::BalancerStandby));
         let live = if samples.is_empty() { None } else { Some(problem.title(None)) };
         Some(website.before(problem, Evidence { samples, live, ..Evidence::default() }))
     } else {
@@ -223,17 +236,77 @@ impl Website<'_> {
     /// Asks for the action that starts an experiment.
     fn before(&self, experiment: Experiment, evidence: Evidence) -> GuideFrame {
         let advice = if fits(experiment.design, self.situation) { self.request(experiment) } else { None };
-        let shows_marks = self.step <= WebsiteStep::Failover;
-        let fact = match self.fact() {
-            ServiceFact::Runs { .. } if self.step == WebsiteStep::Consistency => {
+        let shows_marks =
+            self.step <= WebsiteStep::Failover || (WebsiteStep::OneBalancer..=WebsiteStep::Zones).contains(&self.step);
+        let fact = match (self.fact(), self.script(experiment)) {
+            (ServiceFact::Runs { .. }, _) if self.step == WebsiteStep::Consistency => {
                 ServiceFact::Reads(self.service.read_from)
             }
-            fact => fact,
+            (_, Some(script)) if self.verdict.serves_all() => ServiceFact::Guide(self.introduction(script.subject)),
+            (fact, _) => fact,
         };
         GuideFrame { shows_marks, ..GuideFrame::new(fact, advice.unwrap_or_default(), evidence) }
     }
 
-    fn request(&self, Experiment { design, trigger }: Experiment) -> Option<Advice> {
+    fn script(&self, experiment: Experiment) -> Option<Script> {
+        data_centre::scripts(self.step)?.into_iter().find(|script| script.experiment == experiment)
+    }
+
+    fn introduction(&self, subject: Subject) -> GuideFact {
+        match subject {
+            Subject::SingleServers if self.verdict.row.single_points.is_empty() => GuideFact::NoSinglePoint,
+            Subject::Balancer | Subject::SingleServers => {
+                GuideFact::BalancerOn(layout::balancer_servers(self.situation))
+            }
+            Subject::Coordinator => {
+                let mut servers = self.situation.session.settings().coordinator_servers.clone();
+                servers.sort_unstable();
+                GuideFact::CoordinatorOn(servers)
+            }
+        }
+    }
+
+    fn scripted_request(&self, script: Script) -> Option<Advice> {
+        let [_, cure] = data_centre::scripts(self.step)?;
+        // This step begins with the result of the one before, and so asks for its cure at once.
+        if self.step == WebsiteStep::BalancerStandby && script.experiment != cure.experiment {
+            let command = correction(cure.experiment.design, self.situation)?;
+            return Some(Advice::offer(
+                "A standby takes the address once the balancer falls silent.",
+                "Add a standby",
+                command,
+            ));
+        }
+        let command = command_of(script.experiment.trigger, self.situation)?;
+        let label = match command {
+            Command::Kill { server } => format!("Kill {server}"),
+            Command::ZoneOutage { zone } => format!("Cut the power in {zone}"),
+            _ => return None,
+        };
+        Some(Advice::offer(script.question, self.situation.grid.names.apply(label), command))
+    }
+
+    /// None if the run has had another result than the script.
+    fn scripted_conclusion(&self, script: Script, begins_step: bool) -> Option<Conclusion> {
+        let fact = match (script.survives, script.experiment.trigger) {
+            (false, _) if self.verdict.is_down() => self.fact(),
+            (true, Trigger::CutPower(zone)) if self.verdict.serves_all() => {
+                ServiceFact::Guide(GuideFact::SurvivedOutage(zone))
+            }
+            (true, _) if self.verdict.serves_all() => {
+                ServiceFact::Guide(GuideFact::TookAddress(layout::address_holder(self.situation)?))
+            }
+            _ => return None,
+        };
+        let scene = Step::Scene(Scene { design: script.next, trigger: None, begins_step });
+        Some(Conclusion { fact, advice: Advice::with_step(script.conclusion, script.label, scene) })
+    }
+
+    fn request(&self, experiment: Experiment) -> Option<Advice> {
+        if let Some(script) = self.script(experiment) {
+            return self.scripted_request(script);
+        }
+        let Experiment { design, trigger } = experiment;
         let command = command_of(trigger, self.situation)?;
         let row = sample::row(self.situation)?;
         let server = victim(self.situation)?;
@@ -257,6 +330,7 @@ impl Website<'_> {
                 design,
                 Some(trigger),
             ),
+            (_, Trigger::KillBalancer | Trigger::CutPower(_)) => return None,
         })
     }
 
@@ -288,6 +362,9 @@ impl Website<'_> {
     }
 
     fn after_problem(&self) -> Option<Conclusion> {
+        if let Some([problem, _]) = data_centre::scripts(self.step) {
+            return self.scripted_conclusion(problem, false);
+        }
         let fact = self.fact();
         let (fact, advice) = match (self.step, &fact) {
             (WebsiteStep::SharedLoad, ServiceFact::Overloaded { .. }) => {
@@ -307,6 +384,9 @@ impl Website<'_> {
     }
 
     fn after_cure(&self) -> Option<Conclusion> {
+        if let Some([_, cure]) = data_centre::scripts(self.step) {
+            return self.scripted_conclusion(cure, true);
+        }
         let fact = self.fact();
         let (fact, advice) = match (self.step, &fact) {
             (WebsiteStep::OneInstance, ServiceFact::Down) => {

@@ -16,6 +16,7 @@ use replicarium_table::opening::refusal;
 use replicarium_table::visitors::BARS;
 use replicarium_table::website::{MANY, REPAIR_AFTER, SERVERS};
 
+use super::layout::address_holder;
 use crate::free_play::guide::{is_settled, sample};
 use crate::free_play::step::{Design, Scene, Trigger};
 
@@ -83,6 +84,8 @@ pub(super) fn command_of(trigger: Trigger, situation: &Situation<'_>) -> Option<
         Trigger::MoreVisitors => service.with_traffic(MANY),
         Trigger::ShareLoad => service.with_option(ServiceOption::active_active()),
         Trigger::Write => sample::change(sample::row(situation)?),
+        Trigger::KillBalancer => Command::Kill { server: address_holder(situation)? },
+        Trigger::CutPower(zone) => Command::ZoneOutage { zone },
     })
 }
 
@@ -103,28 +106,52 @@ pub(super) fn fits(design: Design, situation: &Situation<'_>) -> bool {
         service.ready() == usize::from(design.instances)
             && service.servers(InstanceState::Active).len() == usize::from(active)
     };
+    let has_layout = |row: &FileRow| {
+        design.layout.is_none_or(|layout| {
+            layout.has_its_servers(situation)
+                && address_holder(situation).is_some()
+                && (design.has_one_copy || layout.is_led_by_its_primary(row, situation))
+        })
+    };
     correction(design, situation).is_none()
         && !situation.has_requests()
         && situation.grid.shown_service().is_some_and(has_instances)
-        && sample::row(situation).is_some_and(|row| is_settled(row, situation))
+        && sample::row(situation).is_some_and(|row| is_settled(row, situation) && has_layout(row))
 }
 
 /// The next command towards a design.
 pub(super) fn correction(design: Design, situation: &Situation<'_>) -> Option<Command> {
-    if let Some(command) = servers_command(situation).or_else(|| rules_command(design, situation)) {
+    if let Some(command) = servers_command(design, situation).or_else(|| rules_command(design, situation)) {
         return Some(command);
     }
     let Some(row) = sample::row(situation) else { return sample::create(situation).meant };
     let Some(service) = situation.grid.shown_service() else { return situation.grid.new_website() };
-    file_command(design, row, situation).or_else(|| service_command(design, service, row))
+    let placement = design.layout.filter(|layout| layout.has_its_servers(situation)).and_then(|layout| {
+        (layout.coordinator_command(situation))
+            .or_else(|| layout.balancer_command(service, situation))
+            .or_else(|| layout.instance_command(service, situation))
+            .or_else(|| layout.primary_command(row, situation))
+    });
+    placement.or_else(|| file_command(design, row, situation)).or_else(|| service_command(design, service, row))
 }
 
-pub(super) fn servers_command(situation: &Situation<'_>) -> Option<Command> {
+pub(super) fn servers_command(design: Design, situation: &Situation<'_>) -> Option<Command> {
     if !situation.grid.cut_lanes.is_empty() || staying(situation).any(|column| column.state == ServerState::CutOff) {
         return Some(Command::HealAll);
     }
+    if let Some(zone) = situation.grid.zones.iter().find(|zone| !zone.has_power) {
+        return Some(Command::ZoneReturn { zone: zone.id });
+    }
     if let Some(stopped) = staying(situation).find(|column| !column.is_running()) {
         return Some(stopped.main_button().command);
+    }
+    let is_stopped = |server: &ServerId| situation.grid.column(*server).is_some_and(|column| !column.is_running());
+    let mut nodes = situation.view.coordinator.nodes.iter();
+    if let Some(stopped) = nodes.find(|node| !node.is_up && !node.server.as_ref().is_some_and(is_stopped)) {
+        return Some(Command::RestartCoordinator { node: stopped.id });
+    }
+    if let Some(layout) = design.layout {
+        return layout.server_command(situation);
     }
     let can_add = situation.grid.limit(&ADD_SERVER).is_none();
     if staying(situation).count() < SERVERS && can_add { Some(ADD_SERVER) } else { None }
