@@ -135,7 +135,7 @@ test("the map folds the chapters further ahead, and draws a chapter's pictures o
   const pictures = (count) => document.querySelectorAll(".miniature svg").length === count;
   await lab.until(pictures, "the first two chapters have their pictures", 9);
   assert.equal(await lab.attribute("lesson-one-copy", "aria-current"), "step");
-  assert.deepEqual([await lab.count("details.part"), await lab.count("details.part[open]"), await lab.count(".part a")], [7, 2, 65]);
+  assert.deepEqual([await lab.count("details.part"), await lab.count("details.part[open]"), await lab.count(".part a")], [7, 2, 67]);
   await lab.assertAccessible();
   await lab.clickAt("details:has([data-testid=lesson-raft-commit]) summary");
   await lab.until(pictures, "the opened chapter has its pictures", 11);

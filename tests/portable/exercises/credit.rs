@@ -1,6 +1,6 @@
 //! The points for an attempt follow what it achieved, and the feedback leads on.
 
-use replicarium_course::{Depth, EARLIER_REVISIONS, Exercise, Grade, Kind, Submission, grade, revision_name, text_of};
+use replicarium_course::{Depth, EARLIER_REVISIONS, Exercise, Grade, Kind, Submission, revision_name, text_of};
 
 pub(super) fn current(id: &str) -> Exercise {
     Exercise::parse(&format!("{id}.toml"), text_of(id).expect("it is built in")).expect("it parses")
@@ -22,12 +22,14 @@ pub(super) fn submission(exercise: &Exercise, attempt: &str) -> Submission {
 }
 
 pub(super) fn graded(exercise: &Exercise, attempt: &str) -> Grade {
-    grade(exercise, &submission(exercise, attempt)).expect("it can be graded")
+    exercise.check_try(&submission(exercise, attempt)).expect("it can be graded")
 }
 
 /// The grade of the same attempt, if an earlier release had saved it.
 pub(super) fn graded_as_stored(exercise: &Exercise, attempt: &str) -> Grade {
-    grade(exercise, &Submission { depth: Depth::Partial, ..submission(exercise, attempt) }).expect("it can be graded")
+    exercise
+        .check_try(&Submission { depth: Depth::Partial, ..submission(exercise, attempt) })
+        .expect("it can be graded")
 }
 
 #[test]
@@ -51,8 +53,9 @@ fn triggering_the_election_bug_earns_points_and_the_first_revision_keeps_its_res
     let exercise = current("longest-log-wins");
     let trial = exercise.wrong.iter().find(|trial| trial.misses == ["lost"]);
     assert!(trial.is_some());
-    let score =
-        |exercise: &Exercise| grade(exercise, &Submission::from_exercise(exercise, trial)).expect("it is graded").score;
+    let score = |exercise: &Exercise| {
+        exercise.check_try(&Submission::from_exercise(exercise, trial)).expect("it is graded").score
+    };
     assert_eq!((score(&exercise), score(&first_revision("longest-log-wins"))), (2, 0));
 }
 
@@ -71,7 +74,7 @@ fn each_step_toward_a_missed_quorum_earns_a_point() {
     let scores = |graded: &Exercise| -> Vec<u32> {
         let trials = exercise.wrong.iter().chain(&exercise.solutions);
         trials
-            .map(|trial| grade(graded, &Submission::from_exercise(graded, Some(trial))).expect("it is graded").score)
+            .map(|trial| graded.check_try(&Submission::from_exercise(graded, Some(trial))).expect("it is graded").score)
             .collect()
     };
     assert_eq!(scores(&exercise), [1, 2, 3, 3]);
@@ -100,6 +103,7 @@ fn scores_of_wrong_attempts(id: &str) -> &'static [u32] {
         "no-rotten-read" => &[1, 0, 1, 0, 1],
         "plan-the-recovery" => &[3, 4, 5, 4, 5],
         "size-the-quorums" => &[5, 4, 5, 4],
+        "survive-a-data-centre" => &[2, 2, 4, 0],
         "survive-any-server" => &[3, 4, 4, 4, 3, 3],
         "survive-any-zone" => &[0, 4, 1, 0, 4, 0, 1],
         "through-the-storm" => &[0, 2, 3, 3, 1, 1, 2, 4, 2, 1],
@@ -114,7 +118,7 @@ fn each_wrong_attempt_of_a_build_challenge_gets_its_exact_score() {
         crate::depth::sample(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), 3),
         |exercise| {
             let score = |trial| {
-                grade(&exercise, &Submission::from_exercise(&exercise, Some(trial))).expect("it is graded").score
+                exercise.check_try(&Submission::from_exercise(&exercise, Some(trial))).expect("it is graded").score
             };
             let scores: Vec<u32> = exercise.wrong.iter().map(score).collect();
             assert_eq!(scores, scores_of_wrong_attempts(&exercise.id), "{}", exercise.id);

@@ -3,7 +3,7 @@
 //! A design is drawn from everything that `[allow]` accepts, including values that the page doesn't offer. A statement
 //! leaves a criterion open where latencies decide it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_course::{Ablation, Exercise, Grade, Kind, Submission};
 use replicarium_engine::sim::{Purpose, Stream, Streams};
@@ -87,6 +87,18 @@ fn website(draw: &mut Draw) -> Marks {
         ("capacity", Some(is_kept && shares_load && instances > 2)),
         ("fewest", Some(servers <= 3)),
     ]
+}
+
+fn data_centre(draw: &mut Draw) -> Marks {
+    let (zones, _) = draw.zones(7, &['A', 'B', 'C']);
+    let spread = |servers: &[usize]| servers.iter().map(|server| zones[*server]).collect::<BTreeSet<_>>().len();
+    let is_kept = spread(&[5, 6]) == 2;
+    let has_spares = is_kept && spread(&[0, 1]) == 2 && spread(&[2, 3, 4]) > 1;
+    let can_fail_over = zones[5] != zones[0] && zones[5] != zones[2];
+    // A primary that survives may serve on without the coordinator.
+    let is_up = decided(has_spares && spread(&[0, 2, 5]) == 3, !has_spares || !can_fail_over);
+    let has_capacity = if spread(&[2, 3, 4]) == 3 { is_up } else { Some(false) };
+    vec![("data", Some(is_kept)), ("up", is_up), ("capacity", has_capacity)]
 }
 
 fn any_zone(draw: &mut Draw) -> Marks {
@@ -244,6 +256,7 @@ fn statement(id: &str) -> fn(&mut Draw) -> Marks {
         "survive-any-server" => any_server,
         "keep-the-website-up" => website,
         "survive-any-zone" => any_zone,
+        "survive-a-data-centre" => data_centre,
         "within-a-budget" => budget,
         "through-the-storm" => storm,
         "a-quick-standby" => standby,

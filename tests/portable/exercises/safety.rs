@@ -1,6 +1,6 @@
 //! A design that a build challenge marks safe is safe, and scores at least as much as any that isn't.
 
-use replicarium_course::{Attempt, Exercise, Grade, Kind, Submission, grade};
+use replicarium_course::{Attempt, Exercise, Grade, Kind, Submission};
 use replicarium_session::analysis::{Search, SearchFault, SearchGoal, SearchSettings};
 
 use super::credit::{current, graded, graded_as_stored, revision};
@@ -10,7 +10,7 @@ use super::designs::setting_values;
 fn safety_criteria(id: &str) -> &'static [&'static str] {
     match id {
         "survive-any-server" => &["data", "told"],
-        "keep-the-website-up" | "survive-any-zone" => &["data"],
+        "keep-the-website-up" | "survive-any-zone" | "survive-a-data-centre" => &["data"],
         "within-a-budget" => &["disk", "power", "elsewhere"],
         "through-the-storm" => &["kept", "storms", "restart"],
         "no-rotten-read" => &["clean", "kept"],
@@ -73,7 +73,7 @@ fn single_changes(exercise: &Exercise) -> Vec<Submission> {
 fn broken(promise: &Promise, exercise: &Exercise, design: &Submission) -> Option<String> {
     let mut alone = exercise.clone();
     alone.criteria.retain(|criterion| criterion.id == promise.criterion);
-    if !grade(&alone, design).expect("it can be graded").criteria[0].passed {
+    if !alone.check_try(design).expect("it can be graded").criteria[0].passed {
         return None;
     }
     let overrides = [design.overrides.as_slice(), &alone.criteria[0].overrides].concat();
@@ -126,7 +126,7 @@ fn a_design_that_loses_data_never_outscores_a_safe_one() {
         let least: u32 = safety.filter(|criterion| !criterion.already).map(|criterion| criterion.points).sum();
         let wrong = exercise.wrong.iter().map(|trial| Submission::from_exercise(&exercise, Some(trial)));
         for design in wrong.chain(crate::depth::sample(single_changes(&exercise), 2)) {
-            let grade = grade(&exercise, &design).expect("it can be graded");
+            let grade = exercise.check_try(&design).expect("it can be graded");
             assert!(is_safe(&grade) || grade.score <= least, "{}: {:?}", exercise.id, design.overrides);
         }
     });

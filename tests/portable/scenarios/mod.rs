@@ -194,7 +194,9 @@ fn an_override_replaces_the_files_setting_and_errors_name_it() {
 }
 
 /// For each scenario, overrides that remove the premise of its lesson, so that an expectation fails.
-const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 70] = [
+const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 72] = [
+    ("shards", &[("files[1].servers", "['S2', 'S3', 'S4']")]),
+    ("two-data-centres", &[("cluster.coordinator_servers", "['db-1', 'app-2', 'db-2']")]),
     ("backup-and-restore", &[("backups[1].log_archive", "100 ms")]),
     ("mysql-silent-fallback", &[("system.rpl_semi_sync_source_timeout", "4294967295")]),
     ("mongodb-arbiter", &[("system.members", "3"), ("system.arbiters", "0")]),

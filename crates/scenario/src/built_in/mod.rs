@@ -94,6 +94,8 @@ files![
     "hash-ring",
     "free-play",
     "backup-and-restore",
+    "shards",
+    "two-data-centres",
 ];
 
 /// The slugs and texts that are current, or those that are not.

@@ -54,6 +54,11 @@ mod tests {
             ("backups", "gitlab-2017"),
             ("backup", "backup-and-restore"),
             ("load balancer", "website"),
+            ("load balancer", "data-centre"),
+            ("region", "data-centre"),
+            ("data centre", "zone-outage-repair"),
+            ("region", "two-data-centres"),
+            ("sharding", "shards"),
             ("RAID", "erasure-any-two"),
             ("eventual consistency", "sites-counter"),
         ] {
