@@ -346,7 +346,10 @@ fn a_zone_that_does_not_exist_is_refused_and_a_crowded_one_fails() {
 fn a_miss_is_described_by_its_own_run() {
     let design = "set = ['backups[1].zone = B', 'backups[1].every = 60 s', 'backups[1].log_archive = 200 ms']";
     let grade = graded(&current("plan-the-recovery"), design);
-    assert!(is_met(&grade, "loss") && grade.criteria[1].found.starts_with("The time to recover was"), "{grade:#?}");
+    assert!(
+        is_met(&grade, "loss") && grade.criteria[1].found.starts_with("The restore has not finished"),
+        "{grade:#?}"
+    );
     let outage = &graded(&current("eight-nines"), "").criteria[0];
     assert!(outage.found.starts_with("photo.png can spare only 1 of its 5 shards, so 2 disks"), "{outage:?}");
 }
@@ -386,7 +389,7 @@ fn at_any_moment_means_the_worst_moment() {
         graded(&current("plan-the-recovery"), &format!("set = [{design}, 'backups[1].log_archive = {every}']"))
     };
     let rare = with_log("500 ms");
-    assert!(!is_met(&rare, "loss") && rare.criteria[0].found.contains("lost data was 691"), "{rare:#?}");
+    assert!(!is_met(&rare, "loss") && rare.criteria[0].found.contains("lost data was 692 ms"), "{rare:#?}");
     let often = with_log("200 ms");
     let loss = &often.criteria[0].found;
     let space = &often.criteria[3].found;

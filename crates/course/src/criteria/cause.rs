@@ -151,9 +151,7 @@ fn experiment(run: &Session, expectations: &[Expectation]) -> Option<OutcomeSear
 fn why(run: &Session, witness: &Witness) -> Option<CauseSearch> {
     let search = match witness {
         // A file that isn't lost may have a trouble that has nothing to do with the measurement.
-        Witness::File(file) if run.ledger_reason(*file).0.is_intact() && run.site_difference(*file).is_none() => {
-            return None;
-        }
+        Witness::File(file) if run.ledger_reason(*file).0.is_intact() => return None,
         Witness::File(file) => CauseSearch::new(run, run.file_name(*file)),
         Witness::Service(name) => CauseSearch::new(run, name),
         // A session forgets old operations.

@@ -87,7 +87,7 @@ fn a_pending_write_does_not_hide_an_acknowledged_one() {
                   { time = '800 ms', cut = ['S1', 'S2'] }, { time = '800 ms', cut = ['S1', 'S3'] }, \
                   { time = '850 ms', write = { file = 'a.txt', text = 'z' } }]";
     let copies = result(&own_challenge("break", scenario, "expect = [{ file = 'a.txt', copies = 2 }]"), attack, "own");
-    assert_headline_has(&copies, &["three fresh copies", "v2 is on S1, S2 and S3"]);
+    assert_headline_has(&copies, &["three fresh copies", "v2 or newer is on S1, S2 and S3"]);
 }
 
 #[test]
