@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::check::CopyHealth;
+use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::CopyCount;
 use replicarium_engine::sim::{FileId, ServerId, TierId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
