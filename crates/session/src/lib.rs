@@ -18,5 +18,5 @@ pub use session::{
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,
     JudgedHistory, LINK_LIMIT_CHARACTERS, LinkError, Opened, Opening, OpeningError, Run, RunIsFull,
     STAND_IN_ABOVE_BYTES, Session, SharedAddress, StepResult, Stop, StoredBranches, StoredError, Subject, Turn, Visit,
-    command_label, is_this_engine, rewrite_link,
+    Witness, command_label, is_this_engine, rewrite_link, rounded_time,
 };
