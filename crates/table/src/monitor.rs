@@ -1,6 +1,6 @@
 //! What the table shows of its services while their visitors come, and what trials say about them.
 
-use replicarium_engine::sim::ServerId;
+use replicarium_engine::sim::{ServerId, ZoneId};
 use replicarium_engine::world::ledger::{ServiceTrouble, ServiceVerdict};
 use replicarium_session::Session;
 
@@ -34,10 +34,12 @@ impl PartialEq for Monitor {
 
 impl Eq for Monitor {}
 
-/// A server whose kill has stopped or overloaded a service in a trial.
+/// A server or a zone whose loss has stopped or overloaded a service in a trial.
 pub struct Mark<'a> {
     service: &'a str,
     pub trouble: &'a ServiceTrouble,
+    /// As in "a kill".
+    fault: &'static str,
 }
 
 impl Mark<'_> {
@@ -45,13 +47,14 @@ impl Mark<'_> {
         if self.trouble.verdict == ServiceVerdict::Down { "single point of failure" } else { "no spare capacity" }
     }
 
-    /// What the kill would do, as a clause.
+    /// What the fault would do, as a clause.
     pub fn consequence(&self) -> String {
         let name = service::noun(self.service);
+        let fault = self.fault;
         match self.trouble {
-            ServiceTrouble { lacks_file: true, .. } => format!("a kill leaves {name} without its file"),
-            ServiceTrouble { verdict: ServiceVerdict::Down, .. } => format!("a kill stops {name}"),
-            _ => format!("a kill overloads {name}"),
+            ServiceTrouble { lacks_file: true, .. } => format!("{fault} leaves {name} without its file"),
+            ServiceTrouble { verdict: ServiceVerdict::Down, .. } => format!("{fault} stops {name}"),
+            _ => format!("{fault} overloads {name}"),
         }
     }
 }
@@ -100,6 +103,15 @@ impl Monitor {
         Self { dots: Vec::new(), ..self }
     }
 
+    /// The worst that the loss of a zone has done.
+    pub fn zone_mark(&self, zone: ZoneId) -> Option<Mark<'_>> {
+        let marks = self.verdicts.rows().filter(|_| self.has_marks).filter_map(|row| {
+            let critical = row.critical_zones.iter().flatten().find(|critical| critical.zone == zone)?;
+            Some(Mark { service: &row.name, trouble: &critical.trouble, fault: "a power cut" })
+        });
+        marks.max_by_key(|mark| mark.trouble.verdict)
+    }
+
     /// The worst that the kill of a server has done.
     pub fn mark(&self, server: ServerId) -> Option<Mark<'_>> {
         if !self.has_marks {
@@ -107,7 +119,7 @@ impl Monitor {
         }
         let marks = self.verdicts.rows().filter_map(|row| {
             let point = row.single_points.iter().find(|point| point.server == server)?;
-            Some(Mark { service: &row.name, trouble: &point.trouble })
+            Some(Mark { service: &row.name, trouble: &point.trouble, fault: "a kill" })
         });
         marks.max_by_key(|mark| mark.trouble.verdict)
     }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replicarium_engine::notation::Named;
 use replicarium_engine::sim::{NodeId, ServerId, Span, Time, ZoneId};
+use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand, toml_string};
 use replicarium_session::{Opened, Opening, Session};
 
@@ -20,6 +21,11 @@ pub enum Redesign {
     NameZone(ZoneId, String),
     /// Puts the first half of the servers into one zone, and the rest into another.
     TwoZones,
+    /// Gives the coordinator so many nodes, of which the first run on these servers.
+    Coordinator {
+        nodes: usize,
+        servers: Vec<ServerId>,
+    },
 }
 
 impl Redesign {
@@ -36,12 +42,18 @@ impl Redesign {
             at: Time::ZERO + since_start(timed.at),
             command: timed.command.clone(),
         };
-        let commands: Vec<TimedCommand> = session.commands().iter().map(again).collect();
+        let mut commands: Vec<TimedCommand> = session.commands().iter().map(again).collect();
         let end = session.commands().last().map_or(session.now(), |last| last.at.max(session.now()));
         let old = session.scenario();
         let scenario = match self {
             Self::NameServer(server, name) => changed(old, &[server_names(old, *server, name)])?,
             Self::NameZone(zone, name) => with_zone_name(old, *zone, name)?,
+            Self::Coordinator { nodes, servers } => {
+                place_coordinator(&mut commands, *nodes, servers, Time::ZERO + since_start(end));
+                let first = old.settings.coordinator_servers.iter().take(*nodes).map(ToString::to_string);
+                let count = Override { key: "cluster.coordinators".to_owned(), value: nodes.to_string() };
+                changed(old, &[list_setting("cluster.coordinator_servers", first), count])?
+            }
             Self::TwoZones => {
                 let count = old.settings.servers.len();
                 let zones: Vec<ZoneId> = (0..count).map(|index| ZoneId(u8::from(2 * index >= count))).collect();
@@ -57,12 +69,40 @@ impl Redesign {
             return Err(refusal(&"one of your earlier actions can't be repeated with that design"));
         }
         let present = session.start() + clock;
-        let is_only_a_name = matches!(self, Self::NameServer(..) | Self::NameZone(..));
-        let place = before_last_fault(&session).filter(|_| !is_only_a_name).map_or(present, |time| time.min(present));
+        let place = match self {
+            Self::NameServer(..) | Self::NameZone(..) => None,
+            Self::TwoZones => before_last_fault(&session).map(|time| time.min(present)),
+            Self::Coordinator { .. } => {
+                let is_placement = |timed: &&TimedCommand| matches!(timed.command, Command::PlaceCoordinator { .. });
+                session.commands().iter().rfind(is_placement).map(|timed| timed.at)
+            }
+        };
+        let place = place.unwrap_or(present);
         if place < session.now() {
             session.seek(place);
         }
         Ok(session)
+    }
+}
+
+/// Places the nodes just before the last fault, so that they meet it. If the user has changed the cluster since, their
+/// servers may not have been running then, and so they are placed at the `end`.
+fn place_coordinator(commands: &mut Vec<TimedCommand>, nodes: usize, servers: &[ServerId], end: Time) {
+    for timed in commands.iter_mut() {
+        if let Command::PlaceCoordinator { servers } = &mut timed.command {
+            servers.truncate(nodes);
+        }
+    }
+    let is_request = |command: &Command| matches!(*command.plain(), Command::Write { .. } | Command::Read { .. });
+    let last_change = commands.iter().rposition(|timed| !is_request(&timed.command));
+    let command = Command::PlaceCoordinator { servers: servers.to_vec() };
+    match last_change.filter(|index| commands[*index].command.is_fault()) {
+        Some(fault) => {
+            let previous = commands[..fault].last().map_or(Time::ZERO, |timed| timed.at);
+            let at = previous.max(Time::ZERO + commands[fault].at.since(Time::ZERO + LEAD));
+            commands.insert(fault, TimedCommand { at, command });
+        }
+        None => commands.push(TimedCommand { at: end, command }),
     }
 }
 

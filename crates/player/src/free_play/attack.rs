@@ -159,6 +159,7 @@ impl AttackRun {
             }
             table.monitor = monitor;
             table.grid.services = grid.services;
+            table.grid.balancers = grid.balancers;
             table.grid.cut_lanes = grid.cut_lanes;
             // The verdict has only the real cluster's columns.
             for service in &mut table.grid.services {

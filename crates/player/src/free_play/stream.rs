@@ -46,6 +46,7 @@ fn has_same_design(one: &Grid, other: &Grid) -> bool {
     };
     servers(one) == servers(other)
         && one.services == other.services
+        && one.balancers == other.balancers
         && one.write_rules == other.write_rules
         && files(one) == files(other)
 }

@@ -65,6 +65,7 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
     } else if matches!(scene.topology, Topology::Fan | Topology::Line | Topology::Ring | Topology::Sites) {
         links.add_direct_uses(scene, session);
     }
+    links.route_calls(scene, session);
     for message in view.messages.iter().filter(|message| carries_data(message) && scene.draws(message)) {
         links.add(message.from, message.to, "live");
     }
@@ -215,6 +216,40 @@ impl Links<'_> {
                 }
             }
             Topology::Mesh | Topology::Crowd => {}
+        }
+    }
+
+    /// In a cluster with a balancer or tiers, calls go from the clients to the balancer, to an instance and on to the data.
+    fn route_calls(&mut self, scene: &Scene, session: &Session) {
+        let world = session.world();
+        let services: Vec<_> = world.service_names().filter_map(|name| world.describe_service(name)).collect();
+        if services.iter().all(|service| service.balancers.is_empty() && service.tier.is_none()) {
+            return;
+        }
+        let view = self.view;
+        let has_data = |node: NodeId| {
+            view.ledger.rows.iter().flat_map(|row| &row.copies).any(|(server, _)| node == (*server).into())
+        };
+        self.all.retain(|link| has_data(link.from) && has_data(link.to));
+        let clients: Vec<NodeId> = scene.clients.iter().map(|client| NodeId::Client(client.id)).collect();
+        for service in services {
+            let instances: Vec<NodeId> = service.active.iter().copied().map(NodeId::from).collect();
+            match service.balancers.iter().find(|balancer| balancer.has_visitors) {
+                Some(balancer) => {
+                    self.add_all(&clients, &[balancer.server.into()]);
+                    self.add_all(&[balancer.server.into()], &instances);
+                }
+                None => self.add_all(&clients, &instances),
+            }
+            let Some(file) = service.reads.and_then(|file| session.describe(file)) else { continue };
+            let members = file.holders.iter().filter(|holder| holder.is_member);
+            let mut sources: Vec<NodeId> = members.map(|holder| holder.server.into()).collect();
+            if let (ReadTarget::Primary, Some(leader)) = (service.read_from, file.leader) {
+                sources = vec![leader.into()];
+            }
+            for instance in instances.iter().filter(|instance| !sources.contains(instance)) {
+                self.add_all(&[*instance], &sources);
+            }
         }
     }
 

@@ -155,6 +155,20 @@ fn a_client_is_linked_to_every_server_that_it_uses() {
     assert_eq!(used("[[clients]]\nread_from = \"any\""), "S1 S2 S3");
 }
 
+#[test]
+fn calls_are_linked_through_the_balancer_and_an_instance_to_the_data() {
+    let text = "version = 2\ncluster = { servers = 4, tiers = { db = ['S1', 'S2'], app = ['S3'] }, file_tier = 'db' }\n\
+                files = [{ name = 'a', text = 'a' }]\n\
+                services = [{ name = 'web', tier = 'app', instances = 1, reads = 'a', balancer = ['S4'] }]";
+    let mut session = Session::new(&Scenario::parse("tiers.toml", text).expect("it is valid").into(), 1);
+    session.advance(session.now() + replicarium_engine::sim::Span::from_millis(500));
+    let scene = full(&session);
+    let live = scene.links.iter().filter(|link| link.state == "live");
+    let mut ends: Vec<String> = live.map(|link| format!("{}–{}", link.from, link.to)).collect();
+    ends.sort();
+    assert_eq!(ends, ["S1–S2", "S1–S3", "S3–S4", "S4–C1"]);
+}
+
 fn texts(card: &Card) -> Vec<&str> {
     card.chips.iter().flat_map(|chip| &chip.values).filter_map(|value| value.text.as_deref()).collect()
 }

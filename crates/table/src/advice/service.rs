@@ -34,8 +34,7 @@ impl<'a> Situation<'a> {
             return Some(send_visitors(service));
         }
         let verdict = self.verdict(service)?;
-        let all_clear = || verdict.row.scope.all_clear(&format!("No single kill stops {}", noun(&service.name)));
-        Some(self.remove_mark(service, verdict).unwrap_or_else(|| Advice::hint(all_clear())))
+        Some(self.remove_mark(service, verdict).unwrap_or_else(|| self.after_all_clear(service, verdict)))
     }
 
     /// None unless some service is down or overloaded.
@@ -131,6 +130,14 @@ impl<'a> Situation<'a> {
         }
         let points = verdict.row.single_points.iter();
         let worst = points.max_by_key(|point| (point.trouble.verdict, point.trouble.lacks_file))?;
+        if let Some(advice) = self.add_standby_balancer(worst.server, service) {
+            return Some(advice);
+        }
+        let lacks_nothing_else =
+            service.ready() > 1 && !worst.trouble.lacks_file && worst.trouble.verdict == ServiceVerdict::Down;
+        if lacks_nothing_else && let Some(advice) = self.add_coordinator_node(worst.server) {
+            return Some(advice);
+        }
         let advice = self.against(worst, service)?;
         let added = match &advice.meant {
             Some(Command::SetInstances { .. }) => "instance",

@@ -20,6 +20,7 @@ pub enum ServiceFact {
         has_visitors: bool,
     },
     Starting,
+    NoBalancer,
     LacksFile(String),
     /// The active instances on these servers can't read the file, and the others can.
     PartlyLacksFile(String, Vec<ServerId>),
@@ -49,6 +50,7 @@ impl ServiceFact {
         let standbys = service.servers(InstanceState::Standby);
         match &verdict.outage {
             Some(Outage::Starting) => Self::Starting,
+            Some(Outage::NoBalancer) => Self::NoBalancer,
             Some(Outage::Other) => Self::Down,
             Some(Outage::FailingOver) => Self::AwaitsFailover { has_visitors: service.calls_per_second > 0 },
             Some(Outage::LacksFile { .. }) if verdict.is_partly_down() => {
@@ -93,14 +95,27 @@ impl ServiceFact {
             Self::Guide(fact) => fact.is_trouble(),
             _ => matches!(
                 self,
-                Self::Down | Self::LacksFile(_) | Self::PartlyLacksFile(..) | Self::CutOff(_) | Self::Overloaded { .. }
+                Self::Down
+                    | Self::NoBalancer
+                    | Self::LacksFile(_)
+                    | Self::PartlyLacksFile(..)
+                    | Self::CutOff(_)
+                    | Self::Overloaded { .. }
             ),
         }
     }
 
     /// Whether no visitor gets a page, if only for a moment.
     pub(super) fn is_outage(&self) -> bool {
-        matches!(self, Self::Down | Self::LacksFile(_) | Self::CutOff(_) | Self::AwaitsFailover { .. } | Self::Starting)
+        matches!(
+            self,
+            Self::Down
+                | Self::NoBalancer
+                | Self::LacksFile(_)
+                | Self::CutOff(_)
+                | Self::AwaitsFailover { .. }
+                | Self::Starting
+        )
     }
 
     pub(super) fn words(&self, name: &str) -> String {
@@ -109,6 +124,7 @@ impl ServiceFact {
             Self::Guide(fact) => fact.words(),
             Self::Starting => format!("{subject} is starting."),
             Self::Down => format!("{subject} is down."),
+            Self::NoBalancer => format!("{subject} is down.\nNo load balancer is running."),
             Self::AwaitsFailover { has_visitors: true } => "Visitors wait until the silence is noticed.".to_owned(),
             Self::AwaitsFailover { .. } => "The standby takes over once the silence is noticed.".to_owned(),
             Self::LacksFile(file) => full_or(

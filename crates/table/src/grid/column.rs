@@ -34,6 +34,8 @@ pub struct Column {
     pub role: Option<ServerRole>,
     /// None if the table shows no zones, or shows them as floors.
     pub zone: Option<ZoneId>,
+    /// The name of its tier.
+    pub tier: Option<String>,
     /// Whether a story's step is about this server.
     pub is_highlighted: bool,
 }
@@ -56,6 +58,7 @@ impl Column {
             has_queue,
             role: None,
             zone: None,
+            tier: server.tier.map(|tier| session.settings().tiers.name(tier).to_owned()),
             is_highlighted: false,
         }
     }

@@ -55,12 +55,18 @@ fn routes(grid: &Grid, session: &Session, view: &View) -> Lanes {
         }
     }
     for service in &grid.services {
-        let active = service.servers(InstanceState::Active);
-        if active.is_empty() {
-            entry_points.extend(service.servers(InstanceState::Offline));
+        let mut instances = service.servers(InstanceState::Active);
+        if instances.is_empty() {
+            instances = service.servers(InstanceState::Offline);
         }
-        entry_points.extend(active);
-        entry_points.extend(service.servers(InstanceState::Unreachable));
+        instances.extend(service.servers(InstanceState::Unreachable));
+        match service.entry {
+            Some(balancer) => {
+                entry_points.push(balancer);
+                routes.extend(instances.into_iter().map(|instance| lane(balancer.into(), instance.into())));
+            }
+            None => entry_points.extend(instances),
+        }
     }
     routes.extend(entry_points.into_iter().map(|server| lane(CLIENT, server.into())));
     for server in &view.servers {

@@ -4,6 +4,7 @@ pub mod column;
 mod cuts;
 mod details;
 pub mod failover;
+pub mod part;
 pub(crate) mod recent;
 pub mod request;
 mod roles;
@@ -31,6 +32,7 @@ use replicarium_stage::words::short_name;
 
 use self::column::Column;
 use self::failover::Failover;
+use self::part::{HostState, PartRow};
 use self::row::{FileRow, Status};
 use self::service::{InstanceState, Service};
 use self::write_rules::WriteRules;
@@ -51,6 +53,9 @@ pub struct Grid {
     pub columns: Vec<Column>,
     /// Empty if the table shows no floors. Otherwise the columns are in the order of their zones.
     pub zones: Vec<Zone>,
+    pub balancers: Vec<PartRow>,
+    /// None if the cluster has no coordinator.
+    pub coordinator: Option<PartRow>,
     pub services: Vec<Service>,
     pub rows: Vec<Rc<FileRow>>,
     pub write_rules: Option<WriteRules>,
@@ -130,6 +135,8 @@ impl Grid {
         let mut grid = Self {
             columns,
             zones,
+            balancers: Vec::new(),
+            coordinator: None,
             services: Vec::new(),
             rows,
             write_rules: WriteRules::from_session(session),
@@ -146,6 +153,9 @@ impl Grid {
         };
         grid.failovers = Failover::all(&grid, session, view);
         Failover::hold_back(&mut grid, session, view);
+        let descriptions = view.services.iter().filter_map(|one| session.world().describe_service(&one.name));
+        grid.balancers = descriptions.filter_map(|service| PartRow::balancer(&service, &grid, view)).collect();
+        grid.coordinator = (!view.coordinator.nodes.is_empty()).then(|| PartRow::coordinator(&grid, view));
         let described =
             view.services.iter().filter_map(|one| Some((session.world().describe_service(&one.name)?, one)));
         grid.services = described.map(|(service, one)| Service::new(service, one, view, &grid)).collect();
@@ -170,13 +180,19 @@ impl Grid {
         lanes
     }
 
-    /// The lanes from the client to each active instance, and from there to the copies that it may read for its visitors.
+    /// The lanes from the client, through any balancer, to each active instance, and from there to the copies that it may read for its visitors.
     pub fn lanes_of_services(&self) -> BTreeSet<[NodeId; 2]> {
         let mut lanes = BTreeSet::new();
         for service in &self.services {
             let file = service.reads.as_ref().and_then(|name| self.row(name));
+            let callers: Vec<NodeId> = match self.balancer(&service.name) {
+                Some(balancer) => balancer.servers(HostState::Active).into_iter().map(NodeId::from).collect(),
+                None => vec![CLIENT],
+            };
+            lanes.extend(callers.iter().filter(|caller| **caller != CLIENT).map(|balancer| lane(CLIENT, *balancer)));
             for server in service.servers(InstanceState::Active) {
-                lanes.insert(lane(CLIENT, server.into()));
+                let remote = callers.iter().filter(|caller| **caller != server.into());
+                lanes.extend(remote.map(|caller| lane(*caller, server.into())));
                 let Some(row) = file.filter(|_| service.calls_per_second > 0) else { continue };
                 let sources = match service.read_from {
                     ReadTarget::Primary => Vec::from_iter(row.primary.or(row.holders.first().copied())),
@@ -192,7 +208,9 @@ impl Grid {
 
     /// Whether the instances of some service or the copies of some file can change.
     pub fn is_adjustable(&self) -> bool {
-        !self.services.is_empty() || self.rows.iter().any(|row| row.wanted.is_some())
+        !self.services.is_empty()
+            || self.coordinator_row().is_some()
+            || self.rows.iter().any(|row| row.wanted.is_some())
     }
 
     pub fn column(&self, server: ServerId) -> Option<&Column> {
@@ -215,7 +233,7 @@ impl Grid {
 
     /// Whether it has more than servers and files, and so needs the views that are downloaded on demand.
     pub fn needs_further_views(&self) -> bool {
-        !self.services.is_empty() || !self.zones.is_empty()
+        self.offers_parts() || !self.zones.is_empty() || self.coordinator_row().is_some()
     }
 
     /// The number of columns, including the backup's.

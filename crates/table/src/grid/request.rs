@@ -103,6 +103,8 @@ impl Grid {
         let of_rules = self.write_rules.iter().flat_map(WriteRules::commands);
         requests.extend(self.new_website().into_iter().chain(of_rules).map(Request::Give));
         requests.extend(self.zones.iter().flat_map(Zone::commands).chain(self.new_zone()).map(Request::Give));
+        requests.extend(self.part_rows().flat_map(|row| row.requests(self)));
+        requests.extend(self.new_parts().into_iter().map(Request::Give));
         for row in self.shown_rows() {
             requests.extend(row.request_of_name());
             requests.extend([row.fewer(), row.more()].map(Request::from));

@@ -72,8 +72,10 @@ impl Grid {
             self.roles.leader
         } else if !self.leads_a_file(server) && !self.files().any(|row| row.has_copy_on(server)) {
             let mut instances = self.services.iter().flat_map(|service| &service.instances);
-            let has_instance = instances.any(|one| one.server == server && one.state != InstanceState::Free);
-            if has_instance { "running" } else { "empty" }
+            let has_instance = instances
+                .any(|one| one.server == server && !matches!(one.state, InstanceState::Free | InstanceState::Empty));
+            let has_part = self.part_rows().any(|row| row.host(server).is_some());
+            if has_instance || has_part { "running" } else { "empty" }
         } else if self.has_roles_in_cells() {
             "running"
         } else {

@@ -259,6 +259,8 @@ impl FileRow {
 
     fn without_copy(&self, column: &Column, session: &Session) -> CellState {
         let is_placed = self.placed.contains(&column.id);
+        let tiers = &session.settings().tiers;
+        let is_in_tier = || tiers.admits(tiers.file_tier(&self.name), column.id);
         match column.state {
             ServerState::Killed
                 if matches!(self.status, Status::Lost | Status::NotStored)
@@ -270,7 +272,7 @@ impl FileRow {
             ServerState::Running if is_placed && self.status == Status::Deleted => CellState::Deleted,
             ServerState::Running if !self.exists() || column.is_leaving => CellState::Empty,
             ServerState::Running if is_placed && self.primary.is_some() => CellState::Coming,
-            ServerState::Running if !is_placed && self.wanted.is_some() => CellState::Free,
+            ServerState::Running if !is_placed && self.wanted.is_some() && is_in_tier() => CellState::Free,
             _ => CellState::Empty,
         }
     }

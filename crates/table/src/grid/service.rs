@@ -8,7 +8,7 @@ use replicarium_stage::words::short_name;
 use super::Grid;
 use super::column::{Column, ServerState};
 use super::request::Request;
-use crate::verdicts::is_cut_from_visitors;
+use crate::verdicts::{entry, is_cut_from_callers};
 use crate::website::{CAPACITY, FEW, MANY, WEBSITE};
 
 const TRAFFIC: [(&str, u32); 3] = [("none", 0), ("few", FEW), ("many", MANY)];
@@ -45,6 +45,8 @@ pub struct Service {
     pub reads: Option<String>,
     pub read_from: ReadTarget,
     pub calls_per_second: u32,
+    /// The server of the load balancer to which the visitors send their calls.
+    pub entry: Option<ServerId>,
     /// One for each column.
     pub instances: Vec<Instance>,
 }
@@ -63,15 +65,19 @@ pub struct Choice {
 
 fn instance_state(column: &Column, service: &ServiceDescription, duties: &ServiceView, view: &View) -> InstanceState {
     let is_active = service.active.contains(&column.id);
+    let is_in_tier =
+        service.tier.is_none() || view.servers.iter().any(|one| one.id == column.id && one.tier == service.tier);
     // A lone instance that replaces a killed one is no standby, although it begins as one.
     let stands_by = service.wanted != Some(1)
         && duties.instances.iter().any(|one| one.server == column.id && one.duty == Duty::StandsBy);
     match column.state {
-        ServerState::Running | ServerState::CutOff if is_active && !is_cut_from_visitors(column.id, view) => {
+        ServerState::Running | ServerState::CutOff if is_active && !is_cut_from_callers(column.id, service, view) => {
             InstanceState::Active
         }
         ServerState::Running if is_active => InstanceState::Unreachable,
-        ServerState::Running if !service.servers.contains(&column.id) && !column.is_leaving => InstanceState::Free,
+        ServerState::Running if !service.servers.contains(&column.id) && !column.is_leaving && is_in_tier => {
+            InstanceState::Free
+        }
         _ if !service.servers.contains(&column.id) => InstanceState::Empty,
         ServerState::Running if stands_by => InstanceState::Standby,
         ServerState::Running => InstanceState::Starting,
@@ -88,6 +94,7 @@ impl Service {
         let file = grid.rows.iter().find(|row| Some(row.file) == service.reads);
         Self {
             id: service.id,
+            entry: entry(&service),
             wanted: service.wanted.unwrap_or(u8::try_from(service.servers.len()).unwrap_or(u8::MAX)),
             name: service.name,
             shares_load: service.shares_load,

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::{ServiceRecovery, ServiceRow, ServiceVerdict, SinglePoint};
-use replicarium_engine::world::{Advice, Command, Duty, View};
+use replicarium_engine::world::{Advice, BalancerView, Command, Duty, ServerStatus, ServiceDescription, View};
 use replicarium_session::Session;
 
 use self::basis::Basis;
@@ -33,6 +33,8 @@ pub enum Outage {
     },
     /// The visitors can't reach these active instances.
     CutOff(Vec<ServerId>),
+    /// No instance of its load balancer is running.
+    NoBalancer,
     Other,
 }
 
@@ -176,16 +178,25 @@ impl Verdict {
         let world = session.world();
         let service = world.describe_service(&row.name).expect("a row is about a service");
         let (unreachable, active): (Vec<ServerId>, Vec<ServerId>) =
-            service.active.iter().partition(|server| is_cut_from_visitors(**server, view));
+            service.active.iter().partition(|server| is_cut_from_callers(**server, &service, view));
         // A lone instance that replaces a killed one is no standby, although it begins as one.
         let standbys = if service.wanted == Some(1) { Vec::new() } else { standbys(&row.name, view) };
+        let is_running = |balancer: &BalancerView| {
+            view.servers.iter().any(|one| one.id == balancer.server && one.status == ServerStatus::Up)
+        };
+        let is_reached = |balancer: &BalancerView| {
+            balancer.holds_address && balancer.has_visitors && !is_cut_from_visitors(balancer.server, view)
+        };
+        let lacks_address = !service.balancers.is_empty() && !service.balancers.iter().any(is_reached);
         let is_ended_by_failover =
             || world.lasting_service_trouble(&row.name).is_none_or(|trouble| trouble.verdict != ServiceVerdict::Down);
         let outage = if row.verdict != ServiceVerdict::Down {
             None
         } else if row.recovery == Some(ServiceRecovery::ByItself) && world.is_service_starting(&row.name) {
             Some(Outage::Starting)
-        } else if active.is_empty() && !standbys.is_empty() && is_ended_by_failover() {
+        } else if !service.balancers.is_empty() && !service.balancers.iter().any(is_running) {
+            Some(Outage::NoBalancer)
+        } else if ((active.is_empty() && !standbys.is_empty()) || lacks_address) && is_ended_by_failover() {
             Some(Outage::FailingOver)
         } else if !active.is_empty() && world.service_trouble(&row.name).is_some_and(|trouble| trouble.lacks_file) {
             let mut answering = world.answering_instances(&service);
@@ -231,6 +242,19 @@ fn standbys(service: &str, view: &View) -> Vec<ServerId> {
     let instances = view.services.iter().filter(|one| one.name == service).flat_map(|one| &one.instances);
     let waiting = instances.filter(|instance| instance.duty == Duty::StandsBy).map(|instance| instance.server);
     waiting.filter(|server| !is_suspected(*server) && !is_cut_from_visitors(*server, view)).collect()
+}
+
+/// The server of the load balancer to which a service's visitors send their calls.
+pub fn entry(service: &ServiceDescription) -> Option<ServerId> {
+    Some(service.balancers.iter().find(|balancer| balancer.has_visitors)?.server)
+}
+
+/// Whether an instance is cut off from its load balancer, or else from the visitors.
+pub fn is_cut_from_callers(server: ServerId, service: &ServiceDescription, view: &View) -> bool {
+    let Some(balancer) = entry(service) else { return is_cut_from_visitors(server, view) };
+    let ends = [balancer, server].map(NodeId::from);
+    let is_cut = view.links.iter().any(|link| link.cut && ends.contains(&link.first) && ends.contains(&link.second));
+    is_cut || is_cut_from_visitors(balancer, view)
 }
 
 /// The visitors' calls come from the first client.

@@ -41,6 +41,7 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>, has_visitors: bool) ->
             if let Some(onclick) = controls.write.filter(|_| has_visitors) {
                 <button type="button" aria-haspopup="dialog" data-testid="write" {onclick}>{ Icon::Pencil.draw() }{ "Write a file" }</button>
             }
+            <>{ controls.services.and_then(|views| (views.add_part)(table, controls)) }</>
             if let Some(add) = website {
                 <button type="button" class="add-website is-quiet" aria-disabled={controls.lock(&add)} data-testid="add-website"
                     onclick={request.reform(move |_| Request::Give(add.clone()))}>{ Icon::Plus.draw() }{ "Add a website" }</button>

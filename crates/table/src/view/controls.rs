@@ -24,11 +24,13 @@ pub struct OfferedButton {
     pub onclick: Callback<MouseEvent>,
 }
 
-/// What draws services and zones. The front page downloads it on demand.
+/// What draws services, zones and the other parts. The front page downloads it on demand.
 #[derive(Clone, Copy)]
 pub struct ServiceViews {
     pub(super) rows: fn(&Table, Controls<'_>) -> Html,
     pub(super) visitors: fn(&Table, Controls<'_>) -> Option<Html>,
+    pub(super) coordinator: fn(&Table, Controls<'_>) -> Option<Html>,
+    pub(super) add_part: fn(&Table, Controls<'_>) -> Option<Html>,
     pub(super) floors: fn(&Table) -> Html,
     pub(super) zone_bars: fn(&Table, Controls<'_>) -> Html,
     pub(super) popovers: fn(&Table, Controls<'_>) -> Html,

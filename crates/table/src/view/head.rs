@@ -101,6 +101,7 @@ fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
                 <b translate="no">{ name.clone() }</b>
                 <small class={role_class}>{ shown_role }</small>
                 if let Some(zone) = column.zone { <small class="table-zone">{ grid.names.label(zone) }</small> }
+                if let Some(tier) = column.tier.clone() { <small class="table-zone" dir="auto">{ format!("tier {tier}") }</small> }
                 { button.unwrap_or_else(|| html! { <span class="table-kill" /> }) }
                 if let Some(request) = controls.request {
                     <button type="button" tabindex="-1" class="table-more is-quiet" aria-label={format!("More for {name}")} aria-haspopup="dialog"

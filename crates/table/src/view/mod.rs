@@ -2,6 +2,7 @@
 //!
 //! `static/placeholder/placeholder.html` has the same markup for the first screen, and the same styles.
 
+mod add_part;
 mod additions;
 mod calls;
 pub mod caption;
@@ -20,6 +21,7 @@ pub mod menu;
 pub mod name_form;
 mod notes;
 pub mod overview;
+mod part_row;
 mod results;
 mod row;
 mod row_props;
@@ -67,6 +69,8 @@ pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
 pub const SERVICE_VIEWS: ServiceViews = ServiceViews {
     rows: service_row::rows,
     visitors: visitors::draw,
+    coordinator: part_row::coordinator,
+    add_part: add_part::button,
     floors: zones::floors,
     zone_bars: zones::bars,
     popovers,
@@ -74,14 +78,21 @@ pub const SERVICE_VIEWS: ServiceViews = ServiceViews {
 
 fn popovers(table: &Table, controls: Controls<'_>) -> Html {
     let Some(request) = controls.request else { return Html::default() };
-    html! { <><>{ service_row::all_settings(table, request) }</><>{ zones::menus(table, controls, request) }</></> }
+    html! {
+        <>
+            <>{ service_row::all_settings(table, request) }</>
+            <>{ part_row::menus(table, request) }</>
+            <>{ zones::menus(table, controls, request) }</>
+            <>{ add_part::menu(table, controls, request) }</>
+        </>
+    }
 }
 
 pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     let grid = &table.grid;
     let has_count = grid.is_adjustable();
     let has_backup_column = table.grid.backup_place.is_some();
-    let files = grid.services.len() + grid.shown_rows().count();
+    let files = grid.services.len() + grid.part_rows().count() + grid.shown_rows().count();
     let roles = grid.has_roles_in_cells().then_some(grid.roles);
     let meant = table.advice.meant.as_ref();
     let reduced = Controls { request: None, ..controls };
@@ -124,7 +135,7 @@ pub fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
                             <div class="table-body">
                                 <>{ floors() }</>
                                 { head::frames(table) }
-                                <div class="table-rows"><>{ controls.services.map(|views| (views.rows)(table, of_rows)) }</><>{ for rows }</></div>
+                                <div class="table-rows"><>{ controls.services.map(|views| (views.rows)(table, of_rows)) }</><>{ for rows }</><>{ controls.services.and_then(|views| (views.coordinator)(table, of_rows)) }</></div>
                                 <>{ zones.map(|views| (views.zone_bars)(table, of_servers)) }</>
                                 { notes::draw(table) }
                             </div>

@@ -11,6 +11,7 @@ use crate::Table;
 use crate::acks::{AckPanel, Slot, Update};
 use crate::grid::Grid;
 use crate::grid::failover::FailoverPhase;
+use crate::monitor::Mark;
 
 /// More slots than this have no room for their servers' names.
 const NAMED_SLOTS_LIMIT: usize = 3;
@@ -35,12 +36,21 @@ fn below(server: ServerId, table: &Table) -> Html {
 }
 
 fn mark(server: ServerId, table: &Table) -> Option<Html> {
-    let mark = table.monitor.as_ref()?.mark(server)?;
-    Some(html! {
-        <small class="table-warning" data-testid={format!("mark-{server}")}>
+    Some(warning(&table.monitor.as_ref()?.mark(server)?, format!("mark-{server}")))
+}
+
+pub(super) fn warning(mark: &Mark<'_>, id: String) -> Html {
+    html! {
+        <small class="table-warning" data-testid={id}>
             <b>{ Icon::TriangleAlert.draw() }{ mark.title() }</b><span>{ mark.consequence() }</span>
         </small>
-    })
+    }
+}
+
+pub(super) fn has_note(server: ServerId, table: &Table) -> bool {
+    table.acks.iter().any(|panel| panel.server == server)
+        || table.waits.iter().any(|wait| wait.server == server)
+        || mark(server, table).or_else(|| failover(server, &table.grid)).is_some()
 }
 
 fn failover(server: ServerId, grid: &Grid) -> Option<Html> {

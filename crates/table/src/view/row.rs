@@ -107,7 +107,7 @@ fn header(props: &Props, in_trial: Option<TrialVerdict>) -> Html {
 fn count(Props { row, request, .. }: &Props) -> Html {
     let name = visible(&row.name).to_string();
     let subject = format!("copies of {name}");
-    Stepper { subject, id: &name, value: row.wanted_label(), fewer: row.fewer(), more: row.more() }
+    Stepper { subject, id: &name, value: row.wanted_label(), fewer: row.fewer().into(), more: row.more().into() }
         .draw_in_grid(request.as_ref())
 }
 

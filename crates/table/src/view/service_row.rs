@@ -7,7 +7,7 @@ use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use super::stepper::Stepper;
-use super::{Controls, MEANT, Request, calls};
+use super::{Controls, MEANT, Request, calls, part_row};
 use crate::Table;
 use crate::grid::service::{Choice, Instance, InstanceState, Service, Setting, noun};
 use crate::verdicts::{Outage, Verdict};
@@ -25,8 +25,8 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>) -> Html {
             subject: format!("instances of {name}"),
             id: &name,
             value: service.wanted.to_string(),
-            fewer: service.fewer(),
-            more: service.more(),
+            fewer: service.fewer().into(),
+            more: service.more().into(),
         };
         html! {
             <div key={service.id.0} class="table-row table-service" role="row">
@@ -47,7 +47,11 @@ pub(super) fn rows(table: &Table, controls: Controls<'_>) -> Html {
             </div>
         }
     };
-    table.grid.services.iter().enumerate().map(row).collect()
+    let with_balancer = |(index, service): (usize, &Service)| {
+        let balancer = table.grid.balancer(&service.name).map(|balancer| part_row::draw(table, balancer, controls));
+        balancer.into_iter().chain([row((index, service))])
+    };
+    table.grid.services.iter().enumerate().flat_map(with_balancer).collect()
 }
 
 fn verdict<'a>(table: &'a Table, service: &Service) -> Option<&'a Verdict> {

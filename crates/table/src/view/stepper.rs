@@ -1,6 +1,5 @@
 //! A number with buttons for less and more.
 
-use replicarium_engine::world::Command;
 use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
@@ -12,9 +11,9 @@ pub(super) struct Stepper<'a> {
     /// The end of the buttons' test ids.
     pub(super) id: &'a str,
     pub(super) value: String,
-    /// The command for one step, or why there is none.
-    pub(super) fewer: Result<Command, String>,
-    pub(super) more: Result<Command, String>,
+    /// At a limit, a button only explains it.
+    pub(super) fewer: Request,
+    pub(super) more: Request,
 }
 
 impl Stepper<'_> {
@@ -32,9 +31,9 @@ impl Stepper<'_> {
     }
 
     fn parts(&self, request: Option<&Callback<Request>>, value_id: String, tabindex: Option<&'static str>) -> Html {
-        let button = |icon: Icon, verb: &str, command: &Result<Command, String>| {
-            let class = command.is_err().then_some("at-limit");
-            let asked = Request::from(command.clone());
+        let button = |icon: Icon, verb: &str, asked: &Request| {
+            let class = matches!(asked, Request::Explain(_)).then_some("at-limit");
+            let asked = asked.clone();
             let onclick = request?.reform(move |_| asked.clone());
             Some(html! {
                 <button type="button" {tabindex} {class} aria-label={format!("{verb} {}", self.subject)} aria-description={format!("now {}", self.value)}

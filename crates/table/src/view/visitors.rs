@@ -100,8 +100,8 @@ fn traffic(service: &Service, request: &Callback<Request>) -> Html {
         subject: "visitors".to_owned(),
         id: "visitors",
         value: service.traffic_label(),
-        fewer: service.less_traffic(),
-        more: service.more_traffic(),
+        fewer: service.less_traffic().into(),
+        more: service.more_traffic().into(),
     };
     html! { <div class="visitors-traffic"><small aria-hidden="true">{ "visitors" }</small>{ stepper.draw(request, "traffic") }</div> }
 }

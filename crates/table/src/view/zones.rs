@@ -5,14 +5,20 @@ use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use super::menu::item_text;
-use super::{Controls, MEANT, Request, name_form};
+use super::{Controls, MEANT, Request, name_form, notes};
 use crate::Table;
 use crate::grid::server_action::ServerAction;
 use crate::grid::zone::{Zone, letter};
+use crate::monitor::Mark;
 use crate::redesign::Redesign;
 
-fn class(zone: &Zone) -> Classes {
+fn mark<'a>(table: &'a Table, zone: &Zone) -> Option<Mark<'a>> {
+    table.monitor.as_ref()?.zone_mark(zone.id)
+}
+
+fn class(table: &Table, zone: &Zone) -> Classes {
     classes!(
+        mark(table, zone).map(|_| "is-marked"),
         format!("spans-{}", zone.servers.len()),
         (!zone.has_power).then_some("is-off"),
         zone.is_cut_off.then_some("is-cut-off")
@@ -24,7 +30,7 @@ fn menu_id(zone: &Zone) -> String {
 }
 
 pub(super) fn floors(table: &Table) -> Html {
-    let floor = |zone: &Zone| html! { <div key={zone.id.0} class={class(zone)} /> };
+    let floor = |zone: &Zone| html! { <div key={zone.id.0} class={class(table, zone)} /> };
     html! { <div class="table-floors" aria-hidden="true">{ for table.grid.zones.iter().map(floor) }</div> }
 }
 
@@ -40,6 +46,10 @@ pub(super) fn bars(table: &Table, controls: Controls<'_>) -> Html {
 fn bar(table: &Table, zone: &Zone, controls: Controls<'_>) -> Html {
     let name = table.grid.names.label(zone.id);
     let letter = letter(zone.id);
+    // A server's note has the same place, and says more.
+    let has_room = zone.servers.iter().all(|server| !notes::has_note(*server, table));
+    let warning =
+        mark(table, zone).filter(|_| has_room).map(|mark| notes::warning(&mark, format!("zone-mark-{letter}")));
     let buttons = controls.request.map(|request| {
         let switch = zone.switch();
         let is_meant = table.advice.meant.as_ref() == Some(&switch.command);
@@ -57,11 +67,12 @@ fn bar(table: &Table, zone: &Zone, controls: Controls<'_>) -> Html {
         }
     });
     html! {
-        <div key={zone.id.0} class={class(zone)} role="gridcell" aria-colspan={zone.servers.len().to_string()}
+        <div key={zone.id.0} class={class(table, zone)} role="gridcell" aria-colspan={zone.servers.len().to_string()}
             tabindex={buttons.is_none().then_some("-1")} data-testid={format!("zone-{letter}")}>
             <div class="table-zone-bar">
                 { Icon::Building2.draw() }<b dir="auto" translate="no">{ name.clone() }</b><>{ buttons }</>
             </div>
+            <>{ warning }</>
         </div>
     }
 }

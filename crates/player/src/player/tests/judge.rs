@@ -417,11 +417,15 @@ impl<'a> Judge<'a> {
 
     /// Each cell shows what its server has, and each file that one failure could lose is named below the table.
     fn check_table(&self, grid: &Grid) -> Result<(), String> {
-        if !grid.columns.iter().map(|column| column.id).eq(self.session.world().servers()) {
+        let mut servers: Vec<&ServerView> = self.view.servers.iter().collect();
+        if !grid.zones.is_empty() {
+            servers.sort_by_key(|server| server.zone);
+        }
+        if !grid.columns.iter().map(|column| column.id).eq(servers.iter().map(|server| server.id)) {
             return Err("the columns are not the servers".to_owned());
         }
         for row in grid.shown_rows() {
-            for (cell, server) in row.cells.iter().zip(&self.view.servers) {
+            for (cell, server) in row.cells.iter().zip(&servers) {
                 let copy = copy_on(server, &row.name);
                 let is_right = match &cell.state {
                     CellState::Copy { content, .. } => copy.is_some_and(|copy| copy.content == *content),

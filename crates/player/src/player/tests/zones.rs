@@ -12,7 +12,7 @@ use super::visitor::Visitor;
 use super::{S1, S2, S3, S4};
 use crate::player::message::{Message, RunMessage};
 
-pub(super) const A: ZoneId = ZoneId(0);
+const A: ZoneId = ZoneId(0);
 const B: ZoneId = ZoneId(1);
 
 impl Visitor {
