@@ -246,9 +246,8 @@ impl<'a> Known<'a> {
     }
 
     fn tiers(&self, options: &[ServiceOption]) -> Result<(), String> {
-        options
-            .iter()
-            .try_for_each(|option| if let ServiceOption::Tier(Some(tier)) = option { self.tier(tier) } else { Ok(()) })
+        let check = |option: &_| if let ServiceOption::Tier(Some(tier)) = option { self.tier(tier) } else { Ok(()) };
+        options.iter().try_for_each(check)
     }
 
     fn check_service_command(&self, command: &Command) -> Result<(), FieldError> {
