@@ -1,7 +1,7 @@
 //! What *why*, the audit, the search and the fixes say about tiers, a load balancer and a coordinator on servers.
 
 use replicarium::ServiceVerdict;
-use replicarium_engine::sim::{ServerId, Span, Time};
+use replicarium_engine::sim::{ServerId, Span, Time, ZoneId};
 use replicarium_engine::world::Command;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::analysis::{Harm, Remedies, RemedySearch, SearchGoal, SearchSettings};
@@ -86,6 +86,24 @@ fn a_fix_of_a_running_cluster_grows_each_tier_that_is_too_small() {
     ];
     assert_eq!(clauses(7).expect("two more servers are enough"), expected);
     assert_eq!(clauses(6), None);
+}
+
+#[test]
+fn two_balancers_in_one_zone_get_a_standby_in_another() {
+    let design = [
+        "cluster = { zones = ['A', 'B', 'A', 'A', 'A', 'B'], tiers.lb = ['S3', 'S4', 'S5', 'S6'] }",
+        "services = [{ name = 'web', servers = ['S1', 'S2'], mode = 'active-active', balancer = ['S3', 'S4'] }]",
+    ];
+    let expected = ["run a standby load balancer on S6"];
+    let attack = vec![TimedCommand { at: Time::ZERO, command: Command::ZoneOutage { zone: ZoneId(0) } }];
+    let mut search = RemedySearch::for_running_service(&run(scenario(&design)), attack, "web", 6);
+    while search.go_on(|| true).is_some() {}
+    assert_eq!(search.remedy().expect("Zone B has a free server").fix.clauses(), expected);
+
+    let failed = run(scenario(&[&design[..], &["at = [{ time = '1 s', zone_outage = 'A' }]"]].concat()));
+    let mut search = Remedies::new(&failed, "web").unwrap();
+    while search.step().is_some() {}
+    assert_eq!(search.finish().remedy.expect("Zone B has a free server").fix.clauses(), expected);
 }
 
 #[test]

@@ -1,13 +1,13 @@
 //! Changes that are made by commands in a running cluster: more copies or instances, the servers for them, shared load,
 //! and one safer rule.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium_engine::check::{CopyHealth, Oracle as _};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::CopyCount;
 use replicarium_engine::sim::{FileId, ServerId, TierId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{ServerStatus, ServiceDescription, View};
+use replicarium_engine::world::{Command, ServerStatus, ServiceDescription, View};
 use replicarium_scenario::TimedCommand;
 
 use super::change::services::{more_instances, wanted_instances};
@@ -54,7 +54,7 @@ impl RunningCluster {
         let own = |change| RemedyChange::Service(service.name.clone(), change);
         let sharing = [None].into_iter().chain((!service.shares_load).then_some(Some(ServiceChange::ShareLoad)));
         let copies = [None].into_iter().chain(service.reads.map(|_| u8::try_from(faults + 1).ok()));
-        let standbys = self.standby_balancers(service, faults);
+        let standbys = self.standby_balancers(service, faults, view);
         let mut sets = Vec::new();
         for instances in [None].into_iter().chain(more_instances(service, self.servers_limit, faults).map(Some)) {
             for (copies, sharing) in copies.clone().flat_map(|copies| sharing.clone().map(move |one| (copies, one))) {
@@ -73,13 +73,20 @@ impl RunningCluster {
         sets
     }
 
-    /// The standbys with which a service's load balancer, if it has one, outlasts so many faults.
-    fn standby_balancers(&self, service: &ServiceDescription, faults: usize) -> Option<RemedyChange> {
-        let world = &self.session.world;
-        let running = service.balancers.iter().filter(|balancer| world.is_up(balancer.server)).count();
-        let servers = world.servers().filter(|server| world.is_up(*server) && world.is_staying(*server));
-        let mut standbys = SiteChange::standby_servers(&self.session, service, servers);
-        standbys.truncate((faults + 1).saturating_sub(running));
+    /// The standbys with which a service's load balancer, if it has one, outlasts so many faults. If the attack cuts the
+    /// power to a zone, each needs a zone of its own.
+    fn standby_balancers(&self, service: &ServiceDescription, faults: usize, view: &View) -> Option<RemedyChange> {
+        let hits_zone = self.attack.iter().any(|timed| matches!(timed.command, Command::ZoneOutage { .. }));
+        let running: Vec<_> = view.servers.iter().filter(|server| server.status == ServerStatus::Up).collect();
+        let domain = |id: ServerId| {
+            let server = running.iter().find(|server| server.id == id)?;
+            Some((server.zone, (!hits_zone).then_some(id)))
+        };
+        let mut covered: BTreeSet<_> =
+            service.balancers.iter().filter_map(|balancer| domain(balancer.server)).collect();
+        let staying = running.iter().map(|server| server.id).filter(|server| self.session.is_staying(*server));
+        let mut standbys = SiteChange::standby_servers(&self.session, service, staying);
+        standbys.retain(|server| covered.len() <= faults && domain(*server).is_some_and(|own| covered.insert(own)));
         (!standbys.is_empty()).then(|| RemedyChange::Site(SiteChange::StandbyBalancers(service.name.clone(), standbys)))
     }
 

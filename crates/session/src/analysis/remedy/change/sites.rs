@@ -35,20 +35,23 @@ pub(crate) fn one_more_server(settings: &WorldSettings, tier: Option<TierId>) ->
 }
 
 impl SiteChange {
-    /// Those of the servers that could be a standby of a service's balancer. The ones in its tier come first, and among
-    /// equals the ones in another zone.
+    /// Those of the servers that could be a standby of a service's balancer, the best first. The best are in its tier and in
+    /// a zone without a balancer. The zone matters more only if there is a standby already.
     pub(crate) fn standby_servers(
         session: &Session,
         service: &ServiceDescription,
         servers: impl Iterator<Item = ServerId>,
     ) -> Vec<ServerId> {
-        let Some(first) = service.balancers.first() else { return Vec::new() };
         let view = session.view();
-        let place = |id| view.servers.iter().find(|server| server.id == id).map(|server| (server.tier, server.zone));
-        let (tier, zone) = place(first.server).unzip();
-        let mut free: Vec<_> = servers.filter(|server| !service.has_balancer_on(*server)).collect();
-        free.sort_by_key(|server| place(*server).map(|own| (Some(own.0) != tier, Some(own.1) == zone)));
-        free
+        let find = |id| view.servers.iter().find(|server| server.id == id);
+        let present: Vec<_> = service.balancers.iter().filter_map(|balancer| find(balancer.server)).collect();
+        let Some(first) = present.first() else { return Vec::new() };
+        let mut free: Vec<_> = servers.filter(|server| !service.has_balancer_on(*server)).filter_map(find).collect();
+        free.sort_by_key(|server| {
+            let shares_zone = present.iter().any(|other| other.zone == server.zone);
+            (shares_zone && present.len() > 1, server.tier != first.tier, shares_zone)
+        });
+        free.into_iter().map(|server| server.id).collect()
     }
 
     /// Three nodes in as many zones as possible, of which as few as possible move. Two zones need a witness outside both.
