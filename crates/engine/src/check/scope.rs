@@ -35,12 +35,6 @@ impl FromIterator<Omission> for Scope {
 }
 
 impl Scope {
-    /// The scope of killing each server under a service.
-    #[must_use]
-    pub fn server_kills() -> Self {
-        Self::from_iter([Omission::Router, Omission::Coordinator])
-    }
-
     /// The same scope with one more omission.
     #[must_use]
     pub fn without(mut self, omission: Omission) -> Self {

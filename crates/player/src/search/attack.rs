@@ -2,7 +2,6 @@
 
 use std::collections::VecDeque;
 
-use replicarium_engine::check::Scope;
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::text::listed;
@@ -194,7 +193,7 @@ impl Work {
             commands,
         };
         let result = if let Some(service) = service {
-            Scope::server_kills().all_clear(&format!(
+            self.session.world().server_kill_scope().all_clear(&format!(
                 "With it, every visitor of {} gets a page again once the same attack, or any one kill, has been noticed",
                 noun(service)
             ))
@@ -274,6 +273,7 @@ impl Work {
                     kills: coverage.lost_disks,
                     runs: coverage.schedules,
                     services: world.service_names().map(str::to_owned).collect(),
+                    service_scope: world.server_kill_scope(),
                     scope: coverage.scope.clone(),
                 })
             };

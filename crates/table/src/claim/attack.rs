@@ -43,6 +43,8 @@ pub struct AllClear {
     pub runs: u64,
     /// The services that have survived those kills.
     pub services: Vec<String>,
+    /// The parts of those services that no kill has reached.
+    pub service_scope: Scope,
     /// What the runs have left out.
     pub scope: Scope,
 }
@@ -55,7 +57,7 @@ impl AllClear {
         if !omitted.is_empty() {
             return format!("The search left out {}.\nThe other files lost no write to {tried}.", file_names(&omitted));
         }
-        let of_services = Scope::server_kills().without(Omission::Faults("other faults"));
+        let of_services = self.service_scope.clone().without(Omission::Faults("other faults"));
         let limits = match &self.services[..] {
             [] => "Other failures could still lose data.".to_owned(),
             [only] if only == WEBSITE => of_services.all_clear("The website survives those kills"),

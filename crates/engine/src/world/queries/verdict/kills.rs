@@ -116,9 +116,19 @@ impl World {
         self.service_names().filter_map(|name| self.describe_service(name)).any(|service| service.balancers.is_empty())
     }
 
+    /// The parts of the services that no kill of a server reaches.
+    #[must_use]
+    pub fn server_kill_scope(&self) -> Scope {
+        self.scope_with_router(self.has_routed_service())
+    }
+
     /// The parts of a service that no kill of a server reaches.
     pub(super) fn kill_scope(&self, service: &ServiceDescription) -> Scope {
-        let router = service.balancers.is_empty().then_some(Omission::Router);
+        self.scope_with_router(service.balancers.is_empty())
+    }
+
+    fn scope_with_router(&self, has_router: bool) -> Scope {
+        let router = has_router.then_some(Omission::Router);
         let coordinator = self.settings().has_external_coordinator().then_some(Omission::Coordinator);
         router.into_iter().chain(coordinator).collect()
     }
