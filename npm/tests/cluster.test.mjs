@@ -220,6 +220,23 @@ test("a service takes its options, and answers with its server and its text", ()
   assert.equal(cluster.wait(cluster.startReadFrom("S3", "a")), "one");
 });
 
+test("a cluster takes tiers, a load balancer and the coordinator's servers", () => {
+  const cluster = withFile({
+    zones: ["East", "West", "East", "West", "North"],
+    tiers: { db: ["S1", "S2"], app: ["S3", "S4"] },
+    fileTier: "db",
+    coordinatorServers: ["S1", "S2", "S3"],
+  });
+  cluster.addService("web", { tier: "app", instances: 2, reads: "a", balancer: ["S3", "S4"], balancerTimeoutMs: 500 });
+  assert.deepEqual([cluster.copies("a"), cluster.activeBalancers("web")], [["S1", "S2"], ["S3"]]);
+  assert.deepEqual(cluster.criticalZones("web"), ["East"]);
+  cluster.placeCoordinator(["S1", "S2", "S5"]);
+  assert.deepEqual(cluster.criticalZones("web"), []);
+  assert.equal(cluster.addServerToTier("db", "North"), "S6");
+  assert.throws(() => cluster.placeCoordinator("S1"), { kind: "invalid", reason: /array/ });
+  assert.throws(() => cluster.addServerToTier("cache"), { kind: "invalid", reason: /db/ });
+});
+
 test("a test expects a service's verdict", () => {
   const cluster = withFile(3);
   cluster.addService("web", { instances: 2, reads: "a" });

@@ -62,6 +62,16 @@ fn a_call_waits_for_the_standby_balancer_and_names_the_instance_that_answers() -
 }
 
 #[test]
+fn moving_a_node_to_a_third_site_clears_the_critical_zone() -> Outcome {
+    let mut cluster = two_sites(Cluster::builder().coordinator_servers(["S1", "S2", "S3"]))?;
+    failure(cluster.remove_server("S3"), ErrorKind::Invalid);
+    cluster.place_coordinator(["S1", "S2", "S5"])?;
+    assert_eq!(cluster.critical_zones("web")?, [""; 0]);
+    assert_eq!(replay(&cluster.link()?).trace_hash(), cluster.session().trace_hash());
+    Ok(())
+}
+
+#[test]
 fn a_test_can_require_that_no_zone_is_critical() -> Outcome {
     for (third, critical) in [("S3", &["East"][..]), ("S5", &[])] {
         let mut cluster = two_sites(Cluster::builder().coordinator_servers(["S1", "S2", third]))?;

@@ -2,6 +2,7 @@
 
 mod balancer;
 mod coordinator;
+mod enumeration;
 mod random;
 mod tiers;
 mod zones;

@@ -9,7 +9,7 @@ use super::{PAGE, Site, WEB, write};
 use crate::setting;
 
 /// Longer than a failover, the wait for a killed server, and a client's timeout together.
-const SETTLING_MS: u64 = 4_000;
+pub const SETTLING_MS: u64 = 4_000;
 /// Longer than a client's timeout, so that a call without an answer ends within it.
 const SAMPLE_MS: u64 = 1_000;
 const CALLS_PER_SECOND: u32 = 20;
@@ -80,7 +80,7 @@ fn usual_command(dice: &mut Dice, site: &Site) -> Command {
     }
 }
 
-fn assert_within_tiers(site: &Site) {
+pub fn assert_within_tiers(site: &Site) {
     let tiers = &site.world.settings().tiers;
     let service = site.service();
     let page_tier = tiers.file_tier(PAGE);
@@ -90,7 +90,7 @@ fn assert_within_tiers(site: &Site) {
     assert!(instances.all(|server| tiers.admits(service.tier, *server)), "an instance has left its tier");
 }
 
-fn check_verdict(mut site: Site) {
+pub fn check_verdict(mut site: Site) {
     let row = site.row();
     println!("  {}", row.reason);
     let calls = site.clone().count_calls(SAMPLE_MS);
