@@ -11,6 +11,8 @@ use super::analyses::{audit, run, scenario};
 const TIERS: &str =
     "cluster = { servers = 5, tiers = { db = ['S1'], app = ['S2'], lb = ['S3', 'S4'] }, file_tier = 'db' }";
 const BALANCED: &str = "services = [{ name = 'web', servers = ['S1', 'S2'], balancer = ['S3'] }]";
+const FILE: &str = "files = [{ name = 'a', text = 'one' }]";
+const READER: &str = "services = [{ name = 'web', servers = ['S1', 'S2'], mode = 'active-active', reads = 'a' }]";
 const TWO_SITES: &str = "cluster = { zones = ['A', 'B', 'A', 'B'], coordinator_servers = ['S1', 'S2', 'S3'] }";
 
 #[test]
@@ -18,12 +20,7 @@ fn a_remedy_changes_the_part_that_has_failed() {
     let fault = |command: &str| format!("at = [{{ time = '1 s', {command} }}]");
     let cases: [(&[&str], _); 5] = [
         (
-            &[
-                TIERS,
-                "files = [{ name = 'a', text = 'one' }]",
-                "services = [{ name = 'web', tier = 'app', reads = 'a' }]",
-                &fault("kill = 'S1'"),
-            ],
+            &[TIERS, FILE, "services = [{ name = 'web', tier = 'app', reads = 'a' }]", &fault("kill = 'S1'")],
             "Add one server in a new zone to the tier db.",
         ),
         (
@@ -38,15 +35,11 @@ fn a_remedy_changes_the_part_that_has_failed() {
             "Run a standby load balancer on S5.",
         ),
         (
-            &[TWO_SITES, "services = [{ name = 'web', servers = ['S1', 'S2'] }]", &fault("zone_outage = 'A'")],
+            &[TWO_SITES, FILE, READER, &fault("zone_outage = 'A'")],
             "Run the coordinator on three nodes, with only S1 and S2 inside the zones.",
         ),
         (
-            &[
-                "cluster.coordinator_servers = ['S1']",
-                "services = [{ name = 'web', servers = ['S1', 'S2'] }]",
-                &fault("kill = 'S1'"),
-            ],
+            &["cluster.coordinator_servers = ['S1']", FILE, READER, &fault("kill = 'S1'")],
             "Run the coordinator on S1, S2 and S3.",
         ),
     ];
@@ -121,11 +114,16 @@ fn the_audit_finds_a_lone_balancer_and_a_zone_with_the_majority() {
 }
 
 #[test]
-fn the_search_finds_a_lone_balancer() {
-    let mut settings = SearchSettings::default();
-    (settings.file, settings.goals) = (Some("web".to_owned()), vec![SearchGoal::Outage]);
-    let lines = ["services = [{ name = 'web', servers = ['S1', 'S2'], mode = 'active-active', balancer = ['S3'] }]"];
-    let found = run(scenario(&lines)).search(settings).unwrap().counterexample.expect("S3 matters");
-    let plan = &found.scenario.plan;
-    assert!(plan.iter().any(|timed| timed.command.targets().contains(&ServerId(3).into())), "{plan:?}");
+fn the_search_names_only_the_parts_that_it_has_left_out() {
+    let all_clear = |lines: &[&str]| {
+        let mut settings = SearchSettings::default();
+        (settings.goals, settings.schedules) = (vec![SearchGoal::Outage], 5);
+        run(scenario(lines)).search(settings).unwrap().sentence
+    };
+    assert!(all_clear(&[FILE, READER]).contains("router"));
+    let balanced = all_clear(&["cluster = { servers = 4, coordinator_servers = ['S4'] }", BALANCED]);
+    assert!(!balanced.contains("router") && !balanced.contains("only run the coordinator"), "{balanced}");
+    let apart =
+        all_clear(&["cluster = { tiers.db = ['S1', 'S2'], file_tier = 'db', coordinator_servers = ['S3'] }", FILE]);
+    assert!(apart.contains("the servers that only run the coordinator"), "{apart}");
 }

@@ -33,7 +33,7 @@ fn with_a_witness_no_zone_is_marked_and_nothing_is_assumed() {
     assert_eq!(marks(&row), []);
     assert_eq!(
         row.reason,
-        "web is up. It recovers from the kill of any one server. It also recovers from the loss of any one zone."
+        "web is up. It answers again after the kill of any one server. It also recovers from the loss of any one zone."
     );
 }
 
