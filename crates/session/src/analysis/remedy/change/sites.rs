@@ -90,7 +90,13 @@ impl SiteChange {
                 (format!("services[{}].balancer", index + 1), servers)
             }
             Self::Coordinator(hosts) => {
-                scenario.settings.coordinators = COORDINATOR_NODES;
+                let nodes = core::mem::replace(&mut scenario.settings.coordinators, COORDINATOR_NODES);
+                // By default the number of nodes would shrink with the list of their servers.
+                if nodes == COORDINATOR_NODES && hosts.len() < scenario.settings.coordinator_servers.len() {
+                    scenario
+                        .overrides
+                        .push(Override { key: "cluster.coordinators".to_owned(), value: nodes.to_string() });
+                }
                 if scenario.settings.coordinator_servers == *hosts {
                     return;
                 }
