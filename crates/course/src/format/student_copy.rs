@@ -48,6 +48,19 @@ mod tests {
     }
 
     #[test]
+    fn the_scenarios_variations_are_removed_unless_the_exercise_runs_one() {
+        let exercise = |scenario: &str| format!("[scenario]\ntext = '''\n{scenario}'''\n");
+        let public = "seed = {{a}}\nstory = \"\"\"\n[[try]]\n\"\"\"\n[[at]]\nkill = \"S1\"\n";
+        let tables = "[[try]]\nanswer = \"secret\"\nset = [\n[\"secret\"],\n]\n[[ try.at ]]\nkill = \"secret\"\n";
+        let list = "try = [\n{ answer = \"secret\" },\n]\n";
+        for scenario in [format!("{public}{tables}"), format!("{list}{public}")] {
+            assert_eq!(redact(&exercise(&scenario)), Some(format!("{HEADER}\n{}", exercise(public))));
+        }
+        let chosen = exercise(&format!("variation = 1\n{tables}"));
+        assert_eq!(redact(&chosen), Some(format!("{HEADER}\n{chosen}")));
+    }
+
+    #[test]
     fn private_sections_are_removed_wherever_and_however_they_are_written() {
         let public = "text = '''\n[[solution]] # \"{{a}}\"\n'''\n";
         let text = format!(
