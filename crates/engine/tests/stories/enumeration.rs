@@ -15,6 +15,9 @@ use crate::{Failures, setting, trials};
 /// The ledger's promises are tried on clones after up to so many actions.
 const TRIED_ACTIONS: u64 = 3;
 
+/// A website's actions multiply the states, so only some of its stories get more than so many.
+const WEBSITE_ACTIONS: u64 = 3;
+
 /// A story that more actions follow.
 struct Prefix {
     story: Story,
@@ -71,6 +74,13 @@ impl Search {
     }
 }
 
+/// The families without a website cover the larger cluster, backups and moved copies at every length.
+fn may_be_long(story: &Story, family: Family) -> bool {
+    let is_about_files = |action: &Action| matches!(action, Action::BackUp | Action::RestoreAll | Action::MoveCopy(..));
+    let is_small = story.start.zones == family.clusters()[0];
+    !story.start.has_website() || (is_small && !story.actions.iter().any(is_about_files))
+}
+
 fn enumerate(family: Family) -> Failures {
     let length = if family.is_adjustable() {
         setting("REPLICARIUM_ACTIONS", 3, 4)
@@ -89,10 +99,11 @@ fn enumerate(family: Family) -> Failures {
     for actions in 1..=length {
         search.actions = actions;
         for prefix in std::mem::take(&mut prefixes) {
-            search.extend(&prefix, &mut prefixes);
-            if actions == length {
-                prefixes.clear();
-            }
+            let mut longer = Vec::new();
+            search.extend(&prefix, &mut longer);
+            let has_room = |prefix: &Prefix| actions < WEBSITE_ACTIONS || may_be_long(&prefix.story, family);
+            longer.retain(|prefix| actions < length && has_room(prefix));
+            prefixes.append(&mut longer);
         }
     }
     println!("{family}: {} states", search.seen.len());
