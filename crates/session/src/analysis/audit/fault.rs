@@ -79,11 +79,18 @@ pub(super) struct Topology {
     pub(super) servers: Vec<(ServerId, ZoneId)>,
     pub(super) coordinators: Vec<CoordinatorId>,
     pub(super) clients: Vec<ClientId>,
+    /// The cuts between a server and the coordinator's node on it, where there is no link.
+    pub(super) local_cuts: Vec<Fault>,
 }
 
 impl Topology {
     pub(super) fn new(view: &View, world: &World) -> Self {
+        let local_cut = |server: ServerId| {
+            let node = world.settings().hosted_coordinator(server)?;
+            Some(Fault::LinkCut { first: server.into(), second: NodeId::Coordinator(node) })
+        };
         Self {
+            local_cuts: view.servers.iter().filter_map(|server| local_cut(server.id)).collect(),
             servers: view.servers.iter().map(|server| (server.id, server.zone)).collect(),
             coordinators: (1..=world.settings().coordinators).map(CoordinatorId).collect(),
             clients: world.clients().collect(),

@@ -19,7 +19,8 @@ pub(super) fn singles(topology: &Topology, has_reboots: bool, limit: usize, note
         .chain(topology.coordinators.iter().map(|node| Fault::CoordinatorCrash { node: *node }))
         .chain(zones.iter().map(|zone| Fault::ZoneLoss { zone: *zone }))
         .chain(zones.iter().map(|zone| Fault::ZoneOutage { zone: *zone }));
-    let cuts_of_coordinator = links(&server_nodes, &coordinator_nodes).chain(links_among(&coordinator_nodes));
+    let cuts_from_servers = links(&server_nodes, &coordinator_nodes).filter(|cut| !topology.local_cuts.contains(cut));
+    let cuts_of_coordinator = cuts_from_servers.chain(links_among(&coordinator_nodes));
     let halts = each(|server| Fault::Wipe { server }).chain(each(|server| Fault::Pause { server }));
     let reboots = if has_reboots { each(|server| Fault::Reboot { server }).collect() } else { Vec::new() };
     let cuts = links_among(&server_nodes).chain(links(&client_nodes, &all_nodes));
@@ -30,7 +31,8 @@ pub(super) fn singles(topology: &Topology, has_reboots: bool, limit: usize, note
         + 2 * zones.len()
         + topology.coordinators.len()
         + pairs_of(all_nodes.len())
-        + client_nodes.len() * all_nodes.len();
+        + client_nodes.len() * all_nodes.len()
+        - topology.local_cuts.len();
     if total > faults.len() {
         notes.push(format!(
             "The audit is limited to {limit} of {total} single faults. It skips cuts of client links first, then cuts of links between servers."
