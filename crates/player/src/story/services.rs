@@ -46,7 +46,8 @@ fn state(caption: &mut Caption, verdict: &Verdict, verdicts: &Verdicts) {
         Some(Outage::CutOff(servers)) => {
             format!("is down for its visitors, who can't reach {}", list(servers, 3, "servers"))
         }
-        Some(Outage::FailingOver | Outage::NoBalancer | Outage::Other) => "is down".to_owned(),
+        Some(Outage::NoBalancer) => "is down, because no load balancer takes its calls".to_owned(),
+        Some(Outage::FailingOver | Outage::Other) => "is down".to_owned(),
         None if verdict.is_overloaded() => "is overloaded".to_owned(),
         None => {
             caption.say(&format!("{subject} runs on {}.", list(&verdict.active, 3, "servers")));
