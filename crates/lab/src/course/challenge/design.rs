@@ -47,7 +47,7 @@ impl Design {
             settings: settings(exercise, scenario),
             pending: Vec::new(),
             conflict: None,
-            zones: exercise.zones(),
+            zones: exercise.zones.clone(),
         };
         design.omit_refused_protocols(exercise);
         design

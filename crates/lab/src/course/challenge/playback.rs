@@ -43,7 +43,7 @@ pub(super) struct Playback {
 
 impl Playback {
     pub(super) fn new(exercise: &Exercise, session: Session) -> Self {
-        let details = exercise.lesson_plan().map_or_default(|plan| plan.details);
+        let details = exercise.plan.details;
         let workload_files = session.scenario().workload_files.clone();
         let run = Run::without(session, Hidden { captions: true, ..Hidden::default() })
             .with_history(details.shows_history)

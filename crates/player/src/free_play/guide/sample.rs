@@ -2,9 +2,11 @@
 
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Placement};
-use replicarium_table::advice::{Advice, Situation};
+use replicarium_table::advice::Situation;
 use replicarium_table::grid::row::{FileRow, SAMPLE_TEXT, Status};
 use replicarium_table::origin::given;
+
+use crate::free_play::step::Advice;
 
 const LATER_TEXTS: [&str; 2] = ["Meet at 8\n", "Meet at 9\n"];
 

@@ -1,9 +1,11 @@
 //! Plays the last step's trials on the table, one after the other, until one would lose a file.
 
-use replicarium_table::advice::{Advice, Offer, Situation, Step};
+use replicarium_table::advice::{Offer, Situation};
 use replicarium_table::claim::{ClusterFact, TableClaim};
 use replicarium_table::grid::request::ADD_SERVER;
 use replicarium_table::trial::{ShownTrials, Trial};
+
+use crate::free_play::step::{Advice, Step};
 
 const TRIAL_MS: f64 = 1_500.0;
 /// Each trial is shown for this share of the time of the one before, so that a large cluster ends soon too.
@@ -65,7 +67,7 @@ impl TrialRun {
             return if self.is_playing() { Some(Advice::default()) } else { None };
         };
         let file = trial.lost.iter().min_by_key(|file| trial.restorable.contains(file))?;
-        let mut advice = situation.second_copy(situation.grid.row(file)?);
+        let mut advice = Advice::from_table(situation.second_copy(situation.grid.row(file)?));
         advice.offer = Some(Offer { label: "Try again".to_owned(), step: Step::TryPairs });
         if advice.meant == Some(ADD_SERVER) {
             advice.meant = None;

@@ -1,7 +1,7 @@
 //! Shows what it costs that writes don't wait for acks.
 
 use replicarium_engine::world::Command;
-use replicarium_table::advice::{Advice, Situation, Step};
+use replicarium_table::advice::Situation;
 use replicarium_table::claim::{FileFact, TableClaim};
 use replicarium_table::grid::row::FileRow;
 use replicarium_table::grid::write_rules::is_toggle;
@@ -9,6 +9,7 @@ use replicarium_table::origin::given;
 use replicarium_table::time::AFTER_ACTION;
 
 use super::sample;
+use crate::free_play::step::{Advice, Step};
 
 /// An update that has left the primary survives its kill. So the advice makes a second one wait behind the first.
 pub(super) fn advice(situation: &Situation<'_>) -> Option<Advice> {

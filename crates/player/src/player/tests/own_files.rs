@@ -3,11 +3,11 @@
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::{Command, OutcomeView, View};
 use replicarium_session::Session;
-use replicarium_table::advice::Step;
 use replicarium_table::grid::request::Request;
 
 use super::visitor::Visitor;
 use crate::action::Action;
+use crate::free_play::step::{Step, TableStep};
 use crate::player::dialog::Sheet;
 use crate::player::message::{FreePlayMessage, Message, RunMessage};
 
@@ -63,7 +63,7 @@ impl OwnFiles {
                 (
                     Message::Run(RunMessage::Act(Action::Give(command)))
                     | Message::Request(Request::Give(command))
-                    | Message::FreePlay(FreePlayMessage::Follow(Step::Give(command))),
+                    | Message::FreePlay(FreePlayMessage::Follow(Step::Table(TableStep::Give(command)))),
                     _,
                 ) => {
                     let gives_up = match command {
