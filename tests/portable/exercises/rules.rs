@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium_course::{Attempt, Exercise, Grade, Kind, Submission, grade, lint};
+use replicarium_course::{Attempt, Exercise, Grade, Kind, Submission, lint};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{KEPT, all};
@@ -36,7 +36,7 @@ fn there_is_no_key_to_copy() {
 #[wasm_bindgen_test]
 fn an_empty_submission_scores_zero() {
     for exercise in all() {
-        let grade = grade(&exercise, &Submission::new(&exercise)).expect("it can be graded");
+        let grade = exercise.check_try(&Submission::new(&exercise)).expect("it can be graded");
         assert_eq!(grade.score, 0, "{}: {:?}", exercise.id, grade.criteria);
     }
 }
@@ -52,7 +52,7 @@ fn two_sided(mark: &str) -> Exercise {
 
 fn graded(exercise: &Exercise, commands: &str) -> Grade {
     let text = Submission::new(exercise).text().expect("it has one") + commands;
-    grade(exercise, &Submission::read("a.toml", &text).expect("it reads well")).expect("it can be graded")
+    exercise.check_try(&Submission::read("a.toml", &text).expect("it reads well")).expect("it can be graded")
 }
 
 const WRITE: &str = "\n[[at]]\ntime = \"0.5 s\"\nwrite = { file = \"notes.txt\", text = \"New.\" }\n";

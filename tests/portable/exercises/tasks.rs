@@ -7,7 +7,7 @@ const OUTCOMES: &str = include_str!("task_outcomes.txt");
 
 fn task_of(text: &str) -> Practice {
     let lesson = Exercise::parse("a.toml", text).expect("it parses");
-    lesson.lesson_plan().expect("it parses").practice.expect("it has a task")
+    lesson.plan.practice.clone().expect("it has a task")
 }
 
 fn play(task: &Practice, moves: &str) -> Result<Played, String> {
@@ -32,7 +32,7 @@ fn outcome(played: &Played) -> String {
 fn every_option_of_every_task_has_its_intended_outcome() {
     let mut faults = Vec::new();
     for lesson in super::all() {
-        let Some(task) = lesson.lesson_plan().expect("it parses").practice else { continue };
+        let Some(task) = lesson.plan.practice.clone() else { continue };
         let prefix = format!("{} | ", lesson.id);
         let rows: Vec<_> = OUTCOMES.lines().filter_map(|line| line.strip_prefix(&prefix)?.split_once(" | ")).collect();
         for (moves, intended) in &rows {
