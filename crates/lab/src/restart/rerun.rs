@@ -100,7 +100,7 @@ pub(super) fn with_fix(fix: &Fix, session: &Session, out: &mut Effects) {
             1 => " One of your actions no longer applies.".to_owned(),
             skipped => format!(" {skipped} of your actions no longer apply."),
         };
-        out.send(Act::Branch(BranchAct::StartNamed(Box::new(opened.session), title)));
+        out.send(Act::Branch(BranchAct::StartNamed(Box::new(resume(opened.session)), title)));
         // The button that had the focus is about to disappear, because the file is no longer lost.
         out.focus("[data-testid=play]");
         out.info(format!("Restarted the scenario with this fix: {clauses}.{missing}"));

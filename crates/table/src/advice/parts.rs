@@ -51,7 +51,16 @@ impl Situation<'_> {
         match row.more(self.grid) {
             Request::Give(command) => Advice::offer(reason, label, command),
             Request::Redesign(redesign) => Advice::with_step(reason, label, Step::Redesign(redesign)),
-            _ => self.another_server(reason),
+            _ => self.another_server_in(row.tier(self.grid), reason),
+        }
+    }
+
+    /// A server outside a row's tier would be of no use to it.
+    pub(super) fn another_server_in(&self, tier: Option<&str>, reason: &str) -> Advice {
+        let command = tier.map(|tier| Command::AddServerToTier { tier: tier.to_owned(), zone: None });
+        match command.filter(|command| self.grid.limit(command).is_none()) {
+            Some(command) => Advice::offer(reason, "Add a server", command),
+            None => self.another_server(reason),
         }
     }
 

@@ -119,7 +119,11 @@ impl<'a> Situation<'a> {
             }
             (Some(server), _) => Advice::offer(reason, "Add a standby", service.start_on(server)),
             (None, Some(column)) => bring_back(column, "Another instance needs a running server.").after(reason),
-            (None, None) => self.another_server("Another instance needs a server of its own.").after(reason),
+            (None, None) => {
+                let tier = self.session.world().describe_service(&service.name)?.tier;
+                let tier = tier.map(|tier| self.session.settings().tiers.name(tier));
+                self.another_server_in(tier, "Another instance needs a server of its own.").after(reason)
+            }
         })
     }
 

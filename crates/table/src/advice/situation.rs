@@ -250,7 +250,11 @@ impl<'a> Situation<'a> {
                 format!("Copy it to {server}"),
                 row.copy_to(server),
             ),
-            None => self.another_server(&format!("Another copy of {name} needs another running server.")),
+            None => {
+                let tiers = &self.session.settings().tiers;
+                let tier = tiers.file_tier(&row.name).map(|tier| tiers.name(tier));
+                self.another_server_in(tier, &format!("Another copy of {name} needs another running server."))
+            }
         }
     }
 

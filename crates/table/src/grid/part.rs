@@ -124,6 +124,12 @@ impl PartRow {
         [self.servers(HostState::Active), self.servers(HostState::Standby)].concat()
     }
 
+    /// The tier to which a balancer keeps.
+    pub fn tier<'a>(&self, grid: &'a Grid) -> Option<&'a str> {
+        let first = self.hosts.first().filter(|_| matches!(self.part, Part::Balancer(_)))?;
+        grid.column(first.server)?.tier.as_deref()
+    }
+
     pub fn wanted(&self) -> usize {
         if let Part::Coordinator { nodes, .. } = self.part { nodes } else { self.hosts.len() }
     }

@@ -4,6 +4,7 @@ use replicarium_engine::sim::{NodeId, Time};
 use replicarium_engine::world::{Command, ServiceOption};
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::Session;
+use replicarium_table::advice::Situation;
 use replicarium_table::grid::part::{HostState, Part, PartRow};
 use replicarium_table::grid::service::InstanceState;
 use replicarium_table::grid::{CLIENT, Grid, lane};
@@ -111,8 +112,15 @@ fn a_row_offers_only_the_servers_of_its_tier() {
     let text = "version = 2\ncluster = { servers = 4, tiers = { db = ['S1', 'S2'], app = ['S3', 'S4'] }, file_tier = 'db' }\n\
                 files = [{ name = 'a', text = 'a', copies = 'one server S1', adjustable = true }]\n\
                 services = [{ name = 'web', tier = 'app', instances = 1, servers = ['S3'] }]";
-    let grid = Grid::now(&Session::new(&Scenario::parse("tiers.toml", text).unwrap().into(), 1));
+    let mut session = Session::new(&Scenario::parse("tiers.toml", text).unwrap().into(), 1);
+    let grid = Grid::now(&session);
     assert!(grid.row("a").unwrap().free_servers().eq([S2]));
     assert_eq!(grid.services[0].servers(InstanceState::Free), [S4]);
     assert_eq!(grid.new_servers_in_tiers().len(), 2);
+
+    session.apply(Command::Kill { server: S2 }).unwrap();
+    let view = session.view();
+    let grid = Grid::new(&session, &view);
+    let advice = Situation::new(&session, &view, &grid, true).second_copy(grid.row("a").unwrap());
+    assert_eq!(advice.meant, Some(Command::AddServerToTier { tier: "db".to_owned(), zone: None }));
 }
