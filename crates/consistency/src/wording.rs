@@ -54,9 +54,9 @@ pub(crate) fn place(history: &History, operation: &Operation) -> String {
     }
 }
 
-/// As in `write v2` or `read → v1`.
-pub(crate) fn label(operation: &Operation) -> String {
-    let call = match (&operation.call, &operation.outcome) {
+/// The label without a failure or an unknown outcome.
+pub(crate) fn call_label(operation: &Operation) -> String {
+    match (&operation.call, &operation.outcome) {
         (Call::Read, Outcome::Read(_, seen)) => format!("read → {}", value(seen.as_ref())),
         (Call::Read, _) => "read".to_owned(),
         (Call::Write(to), _) => format!("write {}", value(Some(to))),
@@ -68,13 +68,18 @@ pub(crate) fn label(operation: &Operation) -> String {
         (Call::Edit(Edit::Remove(item)), _) => format!("remove {}", value(Some(item))),
         (Call::Edit(Edit::Insert { text, .. }), _) => format!("insert \"{}\"", shown(text)),
         (Call::Edit(Edit::Erase { at, count }), _) => format!("erase {count} at {at}"),
-    };
-    call + match operation.outcome {
+    }
+}
+
+/// As in `write v2` or `read → v1`.
+pub(crate) fn label(operation: &Operation) -> String {
+    let outcome = match operation.outcome {
         Outcome::Ok(_) | Outcome::Read(..) => "",
         Outcome::Failed(_) => " (failed)",
         Outcome::Mismatch(_) => " (mismatch)",
         Outcome::Unknown => " (unknown)",
-    }
+    };
+    call_label(operation) + outcome
 }
 
 /// As in `C2 read v1`.

@@ -1,7 +1,7 @@
 //! The history below the stage: the operations on the file that is most worth a look, and the judge's verdict.
 
 use replicarium_consistency::picture::{Picture, View as Window};
-use replicarium_consistency::{Answer, Level};
+use replicarium_consistency::{Answer, History, Level};
 use replicarium_engine::sim::{EventId, NodeId, OperationId};
 use replicarium_engine::world::{EventKind, OperationKind, View};
 use replicarium_session::{HistoryRecorder, JudgedHistory, Session};
@@ -62,7 +62,7 @@ impl HistoryPanel {
                 window.window = Some((first.invoked.time, whole.now().since(whole.start()).as_micros()));
             }
             let mut picture = Picture::new(&history, key, &window);
-            mark_pending(&mut picture, &whole, &end);
+            mark_pending(&mut picture, &history, &whole, &end);
             picture
         });
         Self { picture, promise: failing.map(|key| whole.consistency_promise(&key.key).sentence), state }
@@ -103,16 +103,13 @@ fn short_texts(session: &Session, view: &View) -> Option<Vec<(OperationId, Strin
     Some(texts)
 }
 
-/// A history doesn't distinguish an operation that is in progress from one that timed out.
-fn mark_pending(picture: &mut Picture, session: &Session, view: &View) {
+fn mark_pending(picture: &mut Picture, history: &History, session: &Session, view: &View) {
     for bar in picture.rows.iter_mut().flat_map(|row| &mut row.bars) {
         let start = bar.reference.and_then(|event| session.events().find(EventId(event)));
         if let Some(EventKind::OperationStarted { operation, .. }) = start.map(|event| event.kind)
             && view.operations.iter().any(|one| one.id == operation && one.ended.is_none())
         {
-            for text in [&mut bar.label, &mut bar.description] {
-                *text = text.replace("(unknown)", "(waiting)");
-            }
+            bar.mark_waiting(history);
         }
     }
 }

@@ -3,7 +3,7 @@
 use super::model::{Bar, Picture, Point, Row, Scale, Status, View};
 use crate::history::{Call, History, HistoryTime, Operation, Outcome, TimeUnit};
 use crate::report::{KeyReport, Level, Verdict};
-use crate::wording::{count, duration, label, place, shown};
+use crate::wording::{call_label, count, duration, label, place, shown};
 
 impl Picture {
     /// Lays out one key. `history` must be the one that was judged.
@@ -118,10 +118,23 @@ fn bar(history: &History, key: &KeyReport, id: usize, axis: &Axis) -> Bar {
         Point { position, number: index + 1 }
     });
     let label = label(operation);
-    let description = format!("{}: {label} ({})", shown(&operation.client), place(history, operation));
+    let description = description(history, operation, &label);
     let reference = operation.reference;
     let time = operation.invoked.time;
     Bar { operation: id, reference, time, label, description, start, end, lane: 0, status, blamed: false, point }
+}
+
+fn description(history: &History, operation: &Operation, label: &str) -> String {
+    format!("{}: {label} ({})", shown(&operation.client), place(history, operation))
+}
+
+impl Bar {
+    /// Labels its operation as still in progress, which a history can't tell from one that has timed out.
+    pub fn mark_waiting(&mut self, history: &History) {
+        let operation = &history.operations()[self.operation];
+        self.label = format!("{} (waiting)", call_label(operation));
+        self.description = description(history, operation, &self.label);
+    }
 }
 
 struct Axis {
