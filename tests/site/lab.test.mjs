@@ -54,6 +54,9 @@ test("a dropped file is downloaded byte for byte after the primary died", async 
 test("a lost file is explained and a remedy is found by running again", async () => {
   await withLab(DESKTOP, THREE_COPIES, async (lab) => {
     await lab.setSpeed("1×");
+    await lab.click("why-draft.txt");
+    assert.match(await lab.text("why-summary"), /^One more failure could lose draft\.txt\./);
+    await lab.press("Escape");
     await kill(lab, "S1");
     await lab.expect("ledger-row-draft.txt", "data-verdict", "lost-acknowledged");
     await lab.click("why-draft.txt");

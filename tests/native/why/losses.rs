@@ -54,8 +54,8 @@ fn no_acks_and_a_failover() {
     write(&mut session, "another");
     run(&mut session, 900);
     let found = explained(&session, "notes.txt");
-    assert_eq!(kinds(&session, &found)[4], "OperationDone");
-    assert!(found.steps[4].sentence.ends_with("This write replaced the lost v3."));
+    assert_eq!(kinds(&session, &found)[5], "OperationDone");
+    assert!(found.steps[5].sentence.ends_with("This write replaced the lost v3."));
 }
 
 #[test]
