@@ -19,7 +19,7 @@ use replicarium_table::website::{MANY, SERVERS, WebsiteGuide};
 
 use super::experiment::OBSERVATION;
 use super::layout::{balancer_servers, zone_of_server};
-use super::scene::{servers_command, staying};
+use super::scene::{removal_of_parts, servers_command, staying};
 use super::{GuideFrame, Memory, first_design, set_up};
 use crate::free_play::guide::WebsiteStep;
 use crate::free_play::step::{Advice, Design, Step};
@@ -227,6 +227,11 @@ fn restore_rules(design: Design, service: &Service, situation: &Situation<'_>) -
             _ => "Add a server".to_owned(),
         };
         return Some(Advice::offer(servers, label, command));
+    }
+    if let Some(command) = removal_of_parts(design, service, situation) {
+        let is_coordinator = matches!(command, Command::PlaceCoordinator { .. });
+        let label = if is_coordinator { "Move the coordinator out" } else { "Remove the balancer" };
+        return Some(Advice::offer("The puzzle's servers have only instances and copies.", label, command));
     }
     if service.calls_per_second < MANY {
         return Some(Advice::offer("The puzzle has many visitors.", "Send many visitors", service.with_traffic(MANY)));

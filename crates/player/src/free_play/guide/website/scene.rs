@@ -16,7 +16,7 @@ use replicarium_table::opening::refusal;
 use replicarium_table::visitors::BARS;
 use replicarium_table::website::{MANY, REPAIR_AFTER, SERVERS};
 
-use super::layout::address_holder;
+use super::layout::{address_holder, balancer_servers};
 use crate::free_play::guide::{is_settled, sample};
 use crate::free_play::step::{Design, Scene, Trigger};
 
@@ -132,7 +132,21 @@ pub(super) fn correction(design: Design, situation: &Situation<'_>) -> Option<Co
             .or_else(|| layout.instance_command(service, situation))
             .or_else(|| layout.primary_command(row, situation))
     });
+    let placement = placement.or_else(|| removal_of_parts(design, service, situation));
     placement.or_else(|| file_command(design, row, situation)).or_else(|| service_command(design, service, row))
+}
+
+/// A design without a layout has no balancer, and its coordinator is on none of its servers.
+pub(super) fn removal_of_parts(design: Design, service: &Service, situation: &Situation<'_>) -> Option<Command> {
+    if design.layout.is_some() {
+        None
+    } else if !situation.session.settings().coordinator_servers.is_empty() {
+        Some(Command::PlaceCoordinator { servers: Vec::new() })
+    } else if !balancer_servers(situation).is_empty() {
+        Some(service.with_option(ServiceOption::Balancer(Vec::new())))
+    } else {
+        None
+    }
 }
 
 pub(super) fn servers_command(design: Design, situation: &Situation<'_>) -> Option<Command> {
