@@ -121,13 +121,21 @@ fn has_stale_read(session: &Session, name: &str) -> bool {
 
 /// The verdicts and their marks are those that a reload would give, however long the page has kept them.
 pub(super) fn check_rows(session: &Session, table: &Table) -> Result<(), String> {
-    let Some(monitor) = table.monitor.as_ref().filter(|monitor| monitor.verdicts.tried_at() != Some(session.now()))
-    else {
+    let Some(monitor) = &table.monitor else { return Ok(()) };
+    for row in monitor.verdicts.rows() {
+        let shown = Some(row.verdict).filter(|verdict| *verdict >= ServiceVerdict::Overloaded);
+        let trouble = session.world().service_trouble(&row.name);
+        if shown != trouble.as_ref().map(|trouble| trouble.verdict) {
+            return Err(format!("{} is shown as {}, but its trouble is {trouble:?}", row.name, row.verdict));
+        }
+    }
+    // The kills take most of the time, so only the deep level repeats them for every picture.
+    if std::env::var_os("REPLICARIUM_DEEP").is_none() && !session.world().event_count().is_multiple_of(8) {
         return Ok(());
-    };
+    }
     let gist = |row: &ServiceRow| {
         let marks: Vec<_> = row.single_points.iter().map(|point| (point.server, point.trouble.verdict)).collect();
-        (row.name.clone(), row.verdict, marks)
+        (row.name.clone(), row.verdict, marks, row.critical_zones.as_ref().map(Vec::len))
     };
     let kept: Vec<_> = monitor.verdicts.rows().map(gist).collect();
     let fresh: Vec<_> = session.service_rows().iter().map(gist).collect();

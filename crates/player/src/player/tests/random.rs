@@ -38,8 +38,10 @@ const PROMPTS_LIMIT: usize = 60;
 const NAMES: [&str; 6] =
     ["notes.txt", "draft.txt", "sample.txt", "mine.txt", "photo.png", "Minutes of the meeting on 1. March.txt"];
 
-/// The answers of a website take a third of a link, or all of it, if its file has one of the larger sizes.
-const SIZES: [usize; 6] = [0, 0, 0, 0, 300_000, 1_800_000];
+/// How many bytes are added to a text. Saving a large file is slow, so only a cluster with a service gets one.
+const PADDINGS: [usize; 4] = [0, 0, 100, 5_000];
+/// With many visitors, the answers with a file of this size overfill the link of a lone instance.
+const LARGE_PADDING: usize = 1_300_000;
 
 fn is_own(command: &Command) -> bool {
     matches!(command, Command::Write { content, .. } if content.bytes().starts_with(MARK.as_bytes()))
@@ -309,7 +311,10 @@ impl RandomVisitor {
 
     fn controls(&mut self) -> Vec<Control> {
         let mut bytes = format!("{MARK}{}", self.random.next_u32()).into_bytes();
-        bytes.resize(bytes.len() + SIZES[self.below(SIZES.len())], b' ');
+        let has_service = self.tab.visitor.player.mode().table().is_some_and(|table| !table.grid.services.is_empty());
+        let is_large = has_service && self.below(4) == 0;
+        let padding = if is_large { LARGE_PADDING } else { PADDINGS[self.below(PADDINGS.len())] };
+        bytes.resize(bytes.len() + padding, b' ');
         let entry = Entry {
             name: NAMES[self.below(NAMES.len())].to_owned(),
             content: Content::new(&bytes),
