@@ -214,7 +214,7 @@ fn an_assessment_says_what_happened_and_not_what_should_have() {
     let practice = feedback(&[]);
     assert!(practice.contains("Kill its server") && practice.contains("should"), "{practice}");
     let assessed = feedback(&["--assessment"]);
-    assert!(assessed.ends_with(" a.txt is at risk.") && !assessed.contains("should"), "{assessed}");
+    assert!(assessed.starts_with("a.txt is at risk.") && !assessed.contains("should"), "{assessed}");
 }
 
 #[test]

@@ -46,13 +46,23 @@ fn hand_in(exercise: &Exercise, seed: u64) -> Result<Vec<&'static str>, String> 
     let counterexamples = grading.take_counterexamples();
     let mut checked = Vec::new();
     for (criterion, graded) in exercise.criteria.iter().zip(grading.finish().criteria) {
-        let (run, expectations) = match counterexamples.iter().find(|(id, _)| *id == criterion.id) {
-            Some((_, Counterexample { session, from })) => (session.clone(), criterion.delayed_to(*from).expectations),
+        let (run, tested) = match counterexamples.iter().find(|(id, _)| *id == criterion.id) {
+            Some((_, Counterexample { session, from })) => (session.clone(), criterion.delayed_to(*from)),
             None if exercise.kind == Kind::Build => continue,
-            None => (exercise.graded_run(&submission, criterion).expect("it is valid"), criterion.expectations.clone()),
+            None => (exercise.graded_run(&submission, criterion).expect("it is valid"), criterion.clone()),
         };
         let is_measured = graded.finding.remarks().any(|remark| remark.basis == Basis::Measurement);
-        let oracle = Oracle { run, expectations: if is_measured { expectations } else { Vec::new() }, graded: &graded };
+        let mut commands = run.command_history();
+        // The run has no record of the commands that it refused.
+        for timed in submission.commands.iter().chain(&tested.commands).filter(|_| is_measured) {
+            let timed = TimedCommand { at: run.start() + timed.at.since(Time::ZERO), ..timed.clone() };
+            if timed.at <= run.now() && !commands.contains(&timed) {
+                commands.push(timed);
+            }
+        }
+        commands.sort_by_key(|timed| timed.at);
+        let expectations = if is_measured { tested.expectations } else { Vec::new() };
+        let oracle = Oracle { run, commands, expectations, graded: &graded };
         let result = check_secrecy(exercise, &graded, is_assessment).and_then(|()| oracle.check());
         checked.extend(result.map_err(|problem| {
             let text = submission.text().expect("it can be written");
@@ -122,6 +132,7 @@ fn check_secrecy(exercise: &Exercise, graded: &CriterionGrade, is_assessment: bo
 
 struct Oracle<'a> {
     run: Session,
+    commands: Vec<TimedCommand>,
     /// The goal of the run. It is empty if an audit or a search has found the run.
     expectations: Vec<Expectation>,
     graded: &'a CriterionGrade,
@@ -242,7 +253,7 @@ impl Oracle<'_> {
     fn rerun(&self, keeps: impl Fn(&TimedCommand) -> bool) -> Session {
         let scenario = Scenario { plan: Vec::new(), chaos: None, ..Scenario::clone(self.run.scenario()) };
         let mut rerun = Session::new(&Arc::new(scenario), self.run.seed());
-        for timed in self.run.command_history().into_iter().filter(keeps) {
+        for timed in self.commands.iter().filter(|timed| keeps(timed)).cloned() {
             rerun.advance(timed.at);
             // A server that never crashed can't restart.
             rerun.apply(timed.command).ok();

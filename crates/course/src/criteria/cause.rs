@@ -45,10 +45,10 @@ impl Inquiry {
     pub fn new(result: CriterionResult, outcome: Outcome, kind: Kind, is_assessment: bool) -> Self {
         let (measured, witness, experiment) = match &outcome {
             Outcome::Loss { run, file } => (run.clone(), Some(Witness::File(*file)), None),
-            Outcome::Expectations { run, all, deciding } => {
+            Outcome::Expectations { run, refused, all, deciding } => {
                 let measured = run_at(run, run.start() + all[*deciding].at);
                 let witness = measured.witness(&all[*deciding].condition);
-                (measured, witness, if result.is_met { None } else { experiment(run, all) })
+                (measured, witness, if result.is_met { None } else { experiment(run, refused, all) })
             }
         };
         let why = witness.as_ref().and_then(|witness| why(&measured, witness));
@@ -139,12 +139,13 @@ fn run_at(run: &Session, at: Time) -> Session {
 }
 
 /// The search for the commands that make a run miss these expectations.
-fn experiment(run: &Session, expectations: &[Expectation]) -> Option<OutcomeSearch> {
+fn experiment(run: &Session, refused: &[TimedCommand], expectations: &[Expectation]) -> Option<OutcomeSearch> {
     let run = run_at(run, run.start() + expectations.iter().map(|expectation| expectation.at).max()?);
     let expectations = expectations.to_vec();
     let is_missed =
         move |rerun: &Session| rerun.judge(&expectations).iter().any(|result| result.fulfilment != Fulfilment::Met);
-    can_rerun(&run).then(|| OutcomeSearch::new(&run, Arc::new(is_missed)).with_limit(events_limit(&run)))
+    let search = || OutcomeSearch::new(&run, Arc::new(is_missed)).with_refused(refused).with_limit(events_limit(&run));
+    can_rerun(&run).then(search)
 }
 
 /// The search of *why*, if something is wrong with the witness.
@@ -153,7 +154,7 @@ fn why(run: &Session, witness: &Witness) -> Option<CauseSearch> {
         // A file that isn't lost may have a trouble that has nothing to do with the measurement.
         Witness::File(file) if run.ledger_reason(*file).0.is_intact() => return None,
         Witness::File(file) => CauseSearch::new(run, run.file_name(*file)),
-        Witness::Service(name) => CauseSearch::new(run, name),
+        Witness::ServiceRow(name) => CauseSearch::new(run, name),
         // A session forgets old operations.
         Witness::Event(event) => CauseSearch::for_operation(&run_at(run, event.at), narration::ended_operation(event)?),
         Witness::Violation(_) => return None,
@@ -174,7 +175,7 @@ fn record(run: &Session, witness: &Witness) -> Vec<Remark> {
             let basis = Basis::Ledger { file: *file, claims: reason.claims().cloned().collect() };
             vec![Remark { sentence: format!("{}: {reason}", run.file_name(*file)), basis }]
         }
-        Witness::Service(name) => Vec::from_iter(run.service_row(name).map(|row| Remark::check(row.reason))),
+        Witness::ServiceRow(name) => Vec::from_iter(run.service_row(name).map(|row| Remark::check(row.reason))),
         Witness::Violation(violation) => vec![Remark::check(format!("{}.", violation.sentence))],
         Witness::Event(event) => {
             let remark = |event: &Event| Remark { sentence: run.sentence(event), basis: Basis::Event(event.id) };
@@ -213,10 +214,10 @@ pub(crate) fn quoted_command(timed: &TimedCommand) -> String {
 fn sentence(cause: &Cause) -> String {
     let named = |commands: &[TimedCommand]| listed(&commands.iter().map(quoted_command).collect::<Vec<_>>());
     match cause {
-        Cause::Necessary(commands) => {
-            let any = if commands.len() > 1 { "any one of " } else { "" };
-            format!("A rerun without {any}{} meets this goal.", named(commands))
+        Cause::Necessary(commands) if commands.len() > 1 => {
+            format!("A rerun meets this goal if it leaves out just one of {}.", named(commands))
         }
+        Cause::Necessary(commands) => format!("A rerun without {} meets this goal.", named(commands)),
         Cause::Sufficient(faults) => format!("A rerun with no fault but {} still misses this goal.", named(faults)),
         Cause::NoFault => "A rerun without any fault still misses this goal.".to_owned(),
     }

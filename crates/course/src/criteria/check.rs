@@ -138,8 +138,7 @@ impl CriterionCheck {
                         Err(missed) => return Some(self.name_case(missed, seed)),
                     };
                     if self.is_break && self.done == 0 {
-                        self.success =
-                            criterion.main_expectation().map(|main| criterion.outcome(&attempt.session, main));
+                        self.success = criterion.main_expectation().map(|main| criterion.outcome(&attempt, main));
                     }
                     if self.moments.len() > 1
                         && let Some(span) = fault_times::measure(criterion, &attempt.session)
@@ -275,7 +274,7 @@ impl Criterion {
             if !is_met {
                 let mut finding: Finding = measured.collect();
                 finding.headline.extend(late_fault(own, expectation));
-                return Err(self.missed(session, index, finding));
+                return Err(self.missed(attempt, index, finding));
             }
             remarks.extend(measured);
         }
@@ -290,7 +289,8 @@ impl Criterion {
     }
 
     /// The result for a run that has failed the expectation at this index.
-    fn missed(&self, session: &Session, index: usize, mut finding: Finding) -> CriterionResult {
+    fn missed(&self, attempt: &Attempt, index: usize, mut finding: Finding) -> CriterionResult {
+        let session = &attempt.session;
         match &self.expectations[index].condition {
             condition if is_about_nines(condition) => {
                 let Some((loss, sentence)) = evidence::run_with_loss(session.clone()) else {
@@ -302,13 +302,14 @@ impl Criterion {
             // Watching a run would not explain a price.
             Condition::Count { counted: Counted::DollarsPerTerabyte, .. } => CriterionResult::missed(finding),
             _ => CriterionResult::missed(finding)
-                .with_outcome(Some(self.outcome(session, index)))
+                .with_outcome(Some(self.outcome(attempt, index)))
                 .in_run(session.clone(), self.begins_at()),
         }
     }
 
-    fn outcome(&self, run: &Session, deciding: usize) -> Outcome {
-        Outcome::Expectations { run: run.clone(), all: self.expectations.clone(), deciding }
+    fn outcome(&self, attempt: &Attempt, deciding: usize) -> Outcome {
+        let refused = attempt.refused_commands.clone();
+        Outcome::Expectations { run: attempt.session.clone(), refused, all: self.expectations.clone(), deciding }
     }
 
     /// The index of the last expectation of the same kind as the first, since those before it usually lead up to it.

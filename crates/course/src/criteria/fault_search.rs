@@ -47,11 +47,8 @@ fn named<T: Copy>(field: &str, words: &[String], all: &[T], name: fn(T) -> &'sta
     words.iter().map(item).collect()
 }
 
-/// A larger cluster has more single faults, so a budget that suits the solution may be too small for a submission.
 fn all_clear(coverage: &Coverage) -> Finding {
-    let untried = (coverage.singles < coverage.singles_total)
-        .then(|| Remark::check("The search tried only some of the moments at which one fault can strike."));
-    [Remark::check(coverage.all_clear())].into_iter().chain(untried).collect()
+    [Remark::check(coverage.all_clear())].into_iter().collect()
 }
 
 /// A search in progress.

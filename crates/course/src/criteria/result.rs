@@ -1,7 +1,7 @@
 //! The result for one criterion.
 
 use replicarium_engine::sim::{FileId, Span};
-use replicarium_scenario::Expectation;
+use replicarium_scenario::{Expectation, TimedCommand};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Harm, HarmDone};
 
@@ -30,7 +30,7 @@ pub(crate) struct CriterionResult {
 #[derive(Clone)]
 pub(crate) enum Outcome {
     /// The run meets or misses these expectations. The one at the index `deciding` is to be explained.
-    Expectations { run: Session, all: Vec<Expectation>, deciding: usize },
+    Expectations { run: Session, refused: Vec<TimedCommand>, all: Vec<Expectation>, deciding: usize },
     /// The faults that a trial has added lose a write to this file.
     Loss { run: Session, file: FileId },
 }

@@ -139,3 +139,13 @@ fn no_feedback_says_how_many_servers_the_website_needs() {
         assert!(!fewest.told().contains("three") && !fewest.told().contains("is met"), "{fewest:?}");
     }
 }
+
+#[test]
+fn a_rerun_repeats_the_restore_that_a_fault_made_impossible() {
+    let exercise = Exercise::parse("plan-the-recovery.toml", text_of("plan-the-recovery").unwrap()).unwrap();
+    let settings = ["backups[1].every = 2 s", "backups[1].keep = 3", "backups[1].log_archive = 200 ms"];
+    let overrides = settings.iter().filter_map(|line| replicarium_scenario::Override::from_line(line)).collect();
+    let grade = exercise.check_try(&Submission { overrides, ..Submission::new(&exercise) }).unwrap();
+    let found = &grade.criteria[0].found;
+    assert!(found.contains("A rerun meets this goal if it leaves out just one of “kill S1”"), "{found}");
+}

@@ -16,6 +16,8 @@ pub struct Attempt {
     pub session: Session,
     /// A sentence for each command that could not be applied.
     pub refused: Vec<String>,
+    /// Those commands, at their times in the run. Without a fault, the run may accept them.
+    pub(crate) refused_commands: Vec<TimedCommand>,
     /// The size limit that stopped the run early, if any.
     pub full: Option<RunIsFull>,
 }
@@ -32,7 +34,12 @@ impl Running {
     /// Starts a scenario under this seed. The commands' times count from when the learner enters.
     #[must_use]
     pub fn new(scenario: &Arc<Scenario>, seed: u64, commands: &[TimedCommand]) -> Self {
-        let attempt = Attempt { session: Session::new(scenario, seed), refused: Vec::new(), full: None };
+        let attempt = Attempt {
+            session: Session::new(scenario, seed),
+            refused: Vec::new(),
+            refused_commands: Vec::new(),
+            full: None,
+        };
         let until = scenario.until;
         let mut commands: Vec<TimedCommand> =
             commands.iter().filter(|timed| timed.at.since(Time::ZERO) <= until).cloned().collect();
@@ -58,7 +65,8 @@ impl Running {
             return attempt.full.is_none();
         }
         let Some(timed) = self.commands.pop() else { return false };
-        if let Err(error) = attempt.session.apply(timed.command) {
+        if let Err(error) = attempt.session.apply(timed.command.clone()) {
+            attempt.refused_commands.push(TimedCommand { at: now, command: timed.command });
             attempt.refused.push(format!("At {}: {error}.", timed.at));
         }
         true

@@ -16,7 +16,7 @@ pub enum Witness {
     /// The present state of a file.
     File(FileId),
     /// The present state of the service with this name.
-    Service(String),
+    ServiceRow(String),
     /// An event, such as the first that exceeds a limit, or the end of the median write.
     Event(Event),
     /// The first violation of an invariant.
@@ -35,7 +35,7 @@ impl Session {
             | Condition::Version { file, .. } => return self.file_witness(file),
             Condition::Verdict { file: None, verdict } => return self.verdict_witness(|found| found != *verdict),
             Condition::ServiceVerdict { service, .. } | Condition::CriticalZones { service, .. } => {
-                return Some(Witness::Service(service.clone()));
+                return Some(Witness::ServiceRow(service.clone()));
             }
             Condition::Count { counted, least, most } => return self.count_witness(*counted, *least, *most),
             Condition::Acknowledged { file, version } => {

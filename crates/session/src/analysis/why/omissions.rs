@@ -89,6 +89,13 @@ impl Omissions {
         }
     }
 
+    /// Each comes after the run's own commands of the same moment.
+    pub fn add_commands(&mut self, more: &[TimedCommand]) {
+        let mut commands = [&self.commands[..], more].concat();
+        commands.sort_by_key(|timed| timed.at);
+        self.commands = commands.into();
+    }
+
     /// The commands that may be causes. A rerun gets to the later ones only if its judge needs more time.
     fn examined(&self) -> &[TimedCommand] {
         &self.commands[..self.commands.partition_point(|timed| timed.at <= self.end)]

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use replicarium_scenario::TimedCommand;
+
 use super::minimal::Fate;
 use super::omissions::{Cause, Omissions, SearchEnd};
 use super::rerun::Judge;
@@ -36,6 +38,15 @@ impl OutcomeSearch {
     pub fn new(run: &Session, judge: Arc<dyn Fn(&Session) -> bool + Send + Sync>) -> Self {
         let omissions = Omissions::new(run, run.now(), BTreeSet::new());
         Self { judge: Predicate(judge), omissions: Some(Box::new(omissions)), causes: None }
+    }
+
+    /// Also repeats these commands, which the run has refused and so doesn't record. A rerun without a fault may accept them.
+    #[must_use]
+    pub fn with_refused(mut self, refused: &[TimedCommand]) -> Self {
+        if let Some(omissions) = &mut self.omissions {
+            omissions.add_commands(refused);
+        }
+        self
     }
 
     /// Stops the search once its reruns have simulated this many events. The default is six million.
