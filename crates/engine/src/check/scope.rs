@@ -11,7 +11,7 @@ pub enum Omission {
     /// The file of this name.
     File(String),
     /// The service of this name.
-    Service(String),
+    NamedService(String),
     /// A kind of fault, in the plural: "wrong clocks".
     Faults(&'static str),
     /// Other cases, in the plural: "pending writes".
@@ -55,7 +55,7 @@ impl Scope {
     pub fn all_clear(&self, finding: &str) -> String {
         let verb = match self.omissions[..] {
             [] => return format!("{finding}."),
-            [Omission::File(_) | Omission::Service(_) | Omission::Router | Omission::Coordinator] => "was",
+            [Omission::File(_) | Omission::NamedService(_) | Omission::Router | Omission::Coordinator] => "was",
             _ => "were",
         };
         format!("{finding}, but {} {verb} not tested.", listed(&self.nouns()))
@@ -69,7 +69,7 @@ impl Scope {
         for omission in &self.omissions {
             match omission {
                 Omission::File(name) => files.push(shortened(name).into_owned()),
-                Omission::Service(name) => services.push(format!("the service {}", shortened(name))),
+                Omission::NamedService(name) => services.push(format!("the service {}", shortened(name))),
                 Omission::Faults(kind) => faults.push((*kind).to_owned()),
                 Omission::Cases(cases) => others.push(cases.clone()),
                 Omission::Router => others.push("the visitors' router".to_owned()),

@@ -21,6 +21,19 @@ pub(super) enum Mode {
 }
 
 impl Mode {
+    pub fn begin_attack(&mut self, run: AttackRun) {
+        *self = Self::Attack(Box::new(run));
+    }
+
+    pub fn end(&mut self) {
+        *self = Self::OwnCluster;
+    }
+
+    /// Whether a button leads back to the visitor's own cluster.
+    pub fn has_way_back(&self) -> bool {
+        matches!(self, Self::Attack(_) | Self::KillTest(_) | Self::Acks(_))
+    }
+
     pub fn attack(&self) -> Option<&AttackRun> {
         if let Self::Attack(run) = self { Some(run) } else { None }
     }

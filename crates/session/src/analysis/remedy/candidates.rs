@@ -10,13 +10,12 @@ use super::change::sites::{one_more_server, server_count};
 use super::change::{BackupChange, RemedyChange, ServiceChange, SiteChange};
 use super::copies::FileCopies;
 use super::offers::SettingValue;
+use super::order::{by_cost, sort_by_cost};
 use super::policy::weakest_since;
 use super::{Design, ack_level, defaults, system};
 use crate::analysis::trouble::Trouble;
 use crate::session::Session;
 
-/// The maximum number of pairs of changes to try.
-const PAIRS_LIMIT: usize = 150;
 /// How many servers are tried for a standby load balancer.
 const STANDBYS_LIMIT: usize = 3;
 /// How many more copies of a file are tried.
@@ -42,7 +41,7 @@ pub(crate) fn helpful(
         singles.retain(|change| concerns_service(change, service, trouble));
         if trouble.is_about_availability() {
             let own = ServiceChange::candidates(service, servers).into_iter();
-            singles.extend(own.map(|change| RemedyChange::Service(service.name.clone(), change)));
+            singles.extend(own.map(|change| RemedyChange::ServiceDesign(service.name.clone(), change)));
             singles.extend((!singles.contains(&new_server)).then(|| new_server.clone()));
             let initial = (1..).map(ServerId).take(settings.servers.len());
             let standbys = SiteChange::standby_servers(session, service, initial).into_iter().take(STANDBYS_LIMIT);
@@ -117,7 +116,9 @@ fn single_changes(
     }
     let ack_level = RemedyChange::AckLevel(ack_level::default_ack_level(policy));
     found.extend([one_more_server(settings, tier), ack_level, RemedyChange::DefaultTimeouts]);
-    found.extend(BackupChange::candidates(design).into_iter().map(RemedyChange::Backup));
+    found.extend(
+        BackupChange::candidates(&design.scenario, design.all_commands()).into_iter().map(RemedyChange::Backup),
+    );
     if settings.clients.iter().any(|client| client.attempts > 1 && !client.with_key) {
         found.push(RemedyChange::IdempotencyKey);
     }
@@ -155,29 +156,6 @@ fn has_effect(change: &RemedyChange, design: &Design) -> bool {
         || design.all_commands().any(|command| change.translate(command.clone()).as_ref() != Some(command))
 }
 
-/// The single changes and the pairs of recommended ones, cheapest first. `singles` must be sorted by price.
-pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
-    let pairs = (0..singles.len()).flat_map(|second| (0..second).map(move |first| [&singles[first], &singles[second]]));
-    let pairs = pairs
-        .filter(|[first, second]| {
-            !first.changes_same_setting(second) && !first.is_speculative() && !second.is_speculative()
-        })
-        .take(PAIRS_LIMIT)
-        .map(|pair| pair.map(RemedyChange::clone).into());
-    let mut sets: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![change.clone()]).chain(pairs).collect();
-    sort_by_cost(&mut sets);
-    sets
-}
-
-/// A pair costs slightly more than its more expensive change, so two settings are cheaper than a machine.
-fn sort_by_cost(sets: &mut [Vec<RemedyChange>]) {
-    sets.sort_by_cached_key(|set| {
-        let mut prices: Vec<_> = set.iter().map(RemedyChange::price).collect();
-        prices.sort_by(|one, other| other.cmp(one));
-        prices
-    });
-}
-
 /// Whether a change that may save a file can help a service too.
 fn concerns_service(change: &RemedyChange, service: &ServiceDescription, trouble: Trouble) -> bool {
     match change {
@@ -199,7 +177,7 @@ fn with_server_and_shared_load(
     servers: usize,
     new_server: RemedyChange,
 ) -> Option<Vec<RemedyChange>> {
-    let own = |change| RemedyChange::Service(service.to_owned(), change);
+    let own = |change| RemedyChange::ServiceDesign(service.to_owned(), change);
     let instances = ServiceChange::Instances(u8::try_from(servers + 1).ok()?);
     let changes = vec![own(ServiceChange::ShareLoad), own(instances), new_server];
     changes.iter().all(|change| singles.contains(change)).then_some(changes)

@@ -8,7 +8,7 @@ use replicarium_engine::world::{Command, Placement};
 use replicarium_scenario::{Scenario, TimedCommand};
 
 use super::change::RemedyChange;
-use super::copies::{number, servers_needed};
+use super::change::copies::{number, servers_needed};
 use super::fix::{Fix, Vocabulary};
 use crate::session::Session;
 

@@ -19,6 +19,7 @@ mod defaults;
 mod design;
 mod fix;
 mod offers;
+mod order;
 pub(super) mod policy;
 mod requirements;
 mod running;

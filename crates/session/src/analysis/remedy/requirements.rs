@@ -1,6 +1,6 @@
 //! What must hold in every run with a fix, whichever trouble it is for: the file is there, and the visitors get pages.
 
-use replicarium_engine::world::World;
+use replicarium_engine::world::{Command, World};
 
 use super::Design;
 use crate::analysis::experiment::settling::Settling;
@@ -20,8 +20,9 @@ impl Requirements {
         let has_lost_deletion = unfixed.files().any(|file| {
             unfixed.file_name(file) == design.file && unfixed.lost_write(file).is_some_and(|lost| lost.deletes)
         });
+        let should_be_gone = is_deleted(unfixed, &design.file) || has_lost_deletion || ends_with_deletion(design);
         Self {
-            file: (!is_deleted(unfixed, &design.file) && !has_lost_deletion).then(|| design.file.clone()),
+            file: (!should_be_gone).then(|| design.file.clone()),
             services: unfixed.service_names().filter(is_required).map(str::to_owned).collect(),
         }
     }
@@ -30,6 +31,19 @@ impl Requirements {
         self.file.as_ref().is_none_or(|file| !is_deleted(fixed, file))
             && self.services.iter().all(|name| serving(fixed, name).is_some())
     }
+}
+
+/// Whether the file was deleted, and neither written nor restored afterwards.
+fn ends_with_deletion(design: &Design) -> bool {
+    let deletes = |command: &Command| match &*command.plain() {
+        Command::Delete { file } if *file == design.file => Some(true),
+        Command::Write { file, .. } if *file == design.file => Some(false),
+        Command::Restore { .. } | Command::RestoreFile { .. } => Some(false),
+        _ => None,
+    };
+    let commands = design.scenario.plan.iter().chain(&design.commands);
+    let changes = commands.filter_map(|timed| Some((timed.at, deletes(&timed.command)?)));
+    changes.max_by_key(|(at, _)| *at).is_some_and(|(_, deletes)| deletes)
 }
 
 fn is_deleted(world: &World, name: &str) -> bool {

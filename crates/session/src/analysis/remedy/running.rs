@@ -51,7 +51,7 @@ impl RunningCluster {
     fn candidates_for_service(&self, service: &ServiceDescription, view: &View) -> Vec<Vec<RemedyChange>> {
         // The service must outlast the attack's faults, and any one kill.
         let faults = self.attack.iter().filter(|timed| timed.command.is_fault()).count().max(1);
-        let own = |change| RemedyChange::Service(service.name.clone(), change);
+        let own = |change| RemedyChange::ServiceDesign(service.name.clone(), change);
         let sharing = [None].into_iter().chain((!service.shares_load).then_some(Some(ServiceChange::ShareLoad)));
         let copies = [None].into_iter().chain(service.reads.map(|_| u8::try_from(faults + 1).ok()));
         let standbys = self.standby_balancers(service, faults, view);

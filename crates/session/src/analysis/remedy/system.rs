@@ -13,8 +13,8 @@ use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_systems::{Configuration, Safeguard};
 
-use super::candidates::by_cost;
 use super::change::{BackupChange, RemedyChange};
+use super::order::by_cost;
 use crate::analysis::trouble::Trouble;
 
 /// The maximum number of safeguards in one remedy.

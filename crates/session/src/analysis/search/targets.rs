@@ -122,7 +122,7 @@ pub(super) fn choose(
     }
     if settings.goals.iter().any(|goal| matches!(goal, SearchGoal::Outage | SearchGoal::Overload)) {
         let services = world.service_names().filter(|name| !is_examined(name));
-        omissions.extend(services.map(|name| Omission::Service(name.to_owned())));
+        omissions.extend(services.map(|name| Omission::NamedService(name.to_owned())));
         omissions.extend(world.has_routed_service().then_some(Omission::Router));
         let is_hit = |server| targets.iter().any(|target| target.roles.members.contains(server));
         if !world.settings().coordinator_servers.iter().all(is_hit) {

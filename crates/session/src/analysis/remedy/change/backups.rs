@@ -5,8 +5,6 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::world::{BackupAction, BackupPlace, BackupSettings, Command};
 use replicarium_scenario::{Override, Scenario, toml_string, values};
 
-use crate::analysis::remedy::Design;
-
 const LOG_ARCHIVE: Span = Span::from_millis(100);
 /// If one more snapshot is not enough, this many times as many are tried.
 const SNAPSHOTS_FACTOR: usize = 7;
@@ -26,15 +24,18 @@ pub enum BackupChange {
 
 impl BackupChange {
     /// The changes that would alter a restore in this design.
-    pub(in crate::analysis::remedy) fn candidates(design: &Design) -> Vec<Self> {
+    pub(in crate::analysis::remedy) fn candidates<'a>(
+        scenario: &Scenario,
+        mut commands: impl Iterator<Item = &'a Command> + Clone,
+    ) -> Vec<Self> {
         let is_restore = |command: &Command| matches!(command, Command::Restore { .. } | Command::RestoreFile { .. });
         let is_failure = |command: &Command| {
             matches!(command, Command::Backup { action: BackupAction::Break | BackupAction::Destroy, .. })
         };
-        let fewest = written(&design.scenario).iter().map(|backup| backup.keep).min();
-        let Some(fewest) = fewest.filter(|_| design.all_commands().any(is_restore)) else { return Vec::new() };
+        let fewest = written(scenario).iter().map(|backup| backup.keep).min();
+        let Some(fewest) = fewest.filter(|_| commands.clone().any(is_restore)) else { return Vec::new() };
         let snapshots = [fewest + 1, fewest * SNAPSHOTS_FACTOR].map(Self::Snapshots);
-        let second = design.all_commands().any(is_failure).then_some(Self::Second);
+        let second = commands.any(is_failure).then_some(Self::Second);
         snapshots.into_iter().chain([Self::ArchiveLog, Self::OffSite]).chain(second).collect()
     }
 

@@ -1,6 +1,7 @@
 //! One change of a design: what it does to a scenario, to a run's commands or to a running cluster, and its words.
 
 mod backups;
+pub(super) mod copies;
 pub(super) mod services;
 pub(super) mod sites;
 
@@ -16,7 +17,7 @@ pub use self::backups::BackupChange;
 pub use self::services::ServiceChange;
 pub use self::sites::SiteChange;
 use super::offers::SettingValue;
-use super::{ack_level, copies, defaults};
+use super::{ack_level, defaults};
 use crate::analysis::trouble::Trouble;
 use crate::session::Session;
 
@@ -58,7 +59,7 @@ pub enum RemedyChange {
     /// Give the rule of `[policy]` with this name its default again.
     DefaultRule(&'static str),
     /// Change the service with this name.
-    Service(String, ServiceChange),
+    ServiceDesign(String, ServiceChange),
     /// Add so many servers to a running cluster.
     AddServers(usize),
     /// Restart, resume or reconnect these servers of a running cluster.
@@ -72,7 +73,7 @@ impl RemedyChange {
     pub(super) fn price(&self) -> (Price, u8) {
         match self {
             Self::Rule(remedy) => (remedy.price(), 0),
-            Self::Service(_, change) => change.price(),
+            Self::ServiceDesign(_, change) => change.price(),
             Self::Site(change) => change.price(),
             Self::ReadFromPrimary => (Price::Load, 0),
             Self::IdempotencyKey | Self::BringBack(_) => (Price::NextToNothing, 0),
@@ -109,7 +110,7 @@ impl RemedyChange {
                     })
             }
             Self::Backup(_) => trouble.is_loss() || trouble == Trouble::Unavailable,
-            Self::Service(_, ServiceChange::Queue(_)) => trouble == Trouble::Overloaded,
+            Self::ServiceDesign(_, ServiceChange::Queue(_)) => trouble == Trouble::Overloaded,
             Self::IdempotencyKey => matches!(trouble, Trouble::AppliedTwice | Trouble::Inconsistent),
             Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => {
                 happened(|kind| matches!(kind, EventKind::CopyRotted { .. }))
@@ -164,7 +165,7 @@ impl RemedyChange {
     pub(super) fn changes_same_setting(&self, other: &Self) -> bool {
         use core::mem::discriminant;
         match (self, other) {
-            (Self::Service(_, one), Self::Service(_, other)) => discriminant(one) == discriminant(other),
+            (Self::ServiceDesign(_, one), Self::ServiceDesign(_, other)) => discriminant(one) == discriminant(other),
             (Self::Site(one), Self::Site(other)) => discriminant(one) == discriminant(other),
             (Self::Backup(one), Self::Backup(other)) => discriminant(one) == discriminant(other),
             _ => discriminant(self) == discriminant(other) && self.rule() == other.rule(),
@@ -190,7 +191,7 @@ impl RemedyChange {
             Self::IdempotencyKey => settings.clients.iter_mut().for_each(|client| client.with_key = true),
             // A safeguard may be valid only with another, so `system::changed` applies them together.
             Self::System(_) | Self::BringBack(_) => {}
-            Self::Service(service, change) => change.apply(scenario, service),
+            Self::ServiceDesign(service, change) => change.apply(scenario, service),
             Self::Backup(change) => change.apply(scenario),
             Self::Site(change) => change.apply(scenario),
             Self::AckLevel(least) => ack_level::raise_clients(&mut settings.policy, *least),
@@ -210,7 +211,7 @@ impl RemedyChange {
     pub(super) fn translate(&self, mut command: Command) -> Option<Command> {
         match (self, &mut command) {
             (Self::Copies { files, copies }, _) => return Some(copies::translate(command, files, *copies)),
-            (Self::Service(service, change), about) if about.service() == Some(service) => {
+            (Self::ServiceDesign(service, change), about) if about.service() == Some(service) => {
                 return Some(change.translate(command));
             }
             (Self::Site(change), _) => return change.translate(command),
@@ -255,7 +256,7 @@ impl RemedyChange {
                 let copies = CopyCount::Exactly(*copies);
                 files.iter().map(|file| Command::SetCopies { file: file.clone(), copies, server: None }).collect()
             }
-            Self::Service(service, change) => vec![change.command(service.clone())],
+            Self::ServiceDesign(service, change) => vec![change.command(service.clone())],
             Self::Site(change) => change.commands(session)?,
             Self::AddServers(count) => vec![Command::AddServer { zone: None }; *count],
             Self::BringBack(servers) => {
@@ -274,7 +275,7 @@ impl RemedyChange {
         let cost = match self {
             Self::Rule(remedy) => remedy.cost(),
             Self::Backup(change) => change.cost(),
-            Self::Service(_, change) => change.cost(),
+            Self::ServiceDesign(_, change) => change.cost(),
             Self::Site(change) => change.cost(),
             Self::System(safeguard) if !safeguard.is_alternative() => safeguard.cost(),
             Self::AckLevel(_) => "slower operations, which fail while too few servers answer",
@@ -302,7 +303,7 @@ impl RemedyChange {
             Self::Setting(setting) => setting.describe(),
             Self::System(safeguard) => describe_safeguard(*safeguard),
             Self::Backup(change) => change.clause(),
-            Self::Service(_, change) => change.clause(),
+            Self::ServiceDesign(_, change) => change.clause(),
             Self::Site(change) => change.clause(),
             Self::ReadFromPrimary => format!("read from the {leader} only"),
             Self::Copies { files, copies } if files.len() > NAMES_LIMIT => {

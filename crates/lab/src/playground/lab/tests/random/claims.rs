@@ -136,7 +136,7 @@ impl Lab {
             self.comparison.current().filter(|state| state.is_ready()).ok_or(format!("“{title}” isn't compared"))?;
         let labels = state.labels().join(" vs. ");
         let changes_cluster =
-            |change: &RemedyChange| matches!(change, RemedyChange::Service(..) | RemedyChange::OneMoreServer);
+            |change: &RemedyChange| matches!(change, RemedyChange::ServiceDesign(..) | RemedyChange::OneMoreServer);
         let shows_difference = !labels.contains(&title) || !fix.changes().iter().any(changes_cluster);
         require(shows_difference, || format!("the comparison doesn't see what “{title}” changes"))?;
         let summary = state.outcome().ok_or("the comparison has no outcome")?.0;

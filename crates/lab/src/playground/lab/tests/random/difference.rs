@@ -95,7 +95,7 @@ fn accounts_for(change: &RemedyChange, aspect: &Aspect) -> bool {
         (RemedyChange::OneMoreServer, Aspect::Setting(name)) => name == "zones",
         (RemedyChange::ThreeCoordinators, Aspect::Setting(name)) => name == "coordinators",
         (RemedyChange::Copies { files, .. }, Aspect::Copies(name)) => files.contains(name),
-        (RemedyChange::Service(service, _), Aspect::Service(name)) => service == name,
+        (RemedyChange::ServiceDesign(service, _), Aspect::Service(name)) => service == name,
         // One setting of a real database stands for several of the simulator's.
         (RemedyChange::System(_), Aspect::Setting(_) | Aspect::Clients | Aspect::Backups)
         | (RemedyChange::Backup(_), Aspect::Backups)
