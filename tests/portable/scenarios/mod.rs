@@ -71,12 +71,10 @@ fn each_opens_with_its_files_acknowledged() {
             let row = rows.iter().find(|row| row.name == *name).expect("each file has a row");
             assert!(row.acknowledged.is_some(), "{}: {name}", scenario.slug);
         }
-        assert_eq!(
-            session.start().since(replicarium_engine::sim::Time::ZERO),
-            Span::from_millis(400),
-            "{}",
-            scenario.slug
-        );
+        let opening = session.start().since(replicarium_engine::sim::Time::ZERO);
+        // The opening waits for the services, which a replicated coordinator starts later.
+        let waits = scenario.settings.coordinators > 1 && !scenario.services.is_empty();
+        assert_eq!(opening, Span::from_millis(if waits { 550 } else { 400 }), "{}", scenario.slug);
     }
 }
 

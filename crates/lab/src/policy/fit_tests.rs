@@ -29,9 +29,9 @@ pub(crate) fn set_if_it_fits(scenario: &Scenario, key: &str, value: &str) -> Opt
     set.ok()
 }
 
-/// A real system decides its protocol, so the panel offers no other.
+/// A real system decides its protocol, so the panel offers no other. A file on named servers needs one with a leader.
 pub(crate) fn switchable() -> impl Iterator<Item = &'static std::sync::Arc<Scenario>> {
-    Scenario::all().iter().filter(|scenario| scenario.system().is_none())
+    Scenario::all().iter().filter(|scenario| scenario.system().is_none() && scenario.settings.first_servers.is_empty())
 }
 
 fn refusal(error: &ScenarioError) -> Refusal {
@@ -62,6 +62,10 @@ fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refus
     let mut settings = scenario.settings.clone();
     if key == protocol::KEY {
         settings.policy.files = ProtocolKind::for_files(value).unwrap();
+    }
+    if settings.first_servers.keys().any(|file| !settings.can_adjust_copies(file)) {
+        let message = "a protocol without a leader chooses its servers; give the file a tier";
+        return Some(("files[1].servers".to_owned(), message.to_owned()));
     }
     let rule = |name: &str| {
         let asked = format!("protocol.{name}");

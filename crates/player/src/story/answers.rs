@@ -12,6 +12,9 @@ use replicarium_table::caption::{Caption, StoryClaim, Tone};
 use super::beat::Request;
 use super::words::{client_subject, in_plain_words, short_name, the_client};
 
+/// A longer chain of causes doesn't fit into a caption, and is left to *Why?*.
+const CAUSE_LIMIT_CHARACTERS: usize = 150;
+
 /// What a read found, and the newest version that had been acknowledged when it began.
 #[derive(Clone, Copy)]
 pub(super) struct Versions {
@@ -79,7 +82,8 @@ pub(super) fn failure(
         OperationKind::Delete => format!("deletion of {file}"),
         OperationKind::Call => "call".to_owned(),
     };
-    let why = session.failure(request.operation);
+    let why =
+        session.failure(request.operation).filter(|why| why.in_the_past().chars().count() <= CAUSE_LIMIT_CHARACTERS);
     let end = if why.is_some() { ":" } else { "." };
     if refusal.is_some() {
         caption.sentence(Tone::Bad, &format!("The {operation} fails{end}"));

@@ -59,6 +59,18 @@ fn switching_never_runs_out_of_overrides() {
 }
 
 #[test]
+fn files_on_named_servers_switch_only_to_a_protocol_with_a_leader() {
+    for scenario in ["shards", "two-data-centres"].map(built_in) {
+        for word in ["chain", "raft"] {
+            assert_eq!(switch(scenario, word).scenario.settings.first_servers, scenario.settings.first_servers);
+        }
+        let quorum = [(protocol::KEY.to_owned(), "quorum".to_owned())];
+        let refusal = fit(scenario, &quorum, &|_| true).err().expect("it doesn't fit");
+        assert!(refusal.contains("a protocol without a leader chooses its servers"), "{refusal}");
+    }
+}
+
+#[test]
 fn missing_servers_are_added_unless_the_cluster_is_locked() {
     let fitted = switch(built_in("quorum-overlap"), "erasure");
     assert_eq!(fitted.added_servers, 3);
