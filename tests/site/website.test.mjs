@@ -74,6 +74,7 @@ test("a named zone with both balancers is marked, loses its power, and gets it b
   await press("balancer-S2");
   await press("part-balancer");
   await press("take-balancer-off-S3");
+  await page.getByTestId("take-balancer-off-S1").waitFor({ state: "hidden" });
   await says(page.getByTestId("tally-balancer"), /only in Virginia/);
   await says(page.getByTestId("zone-mark-A"), /a power cut stops the website/);
   assert.deepEqual(await misplaced(page.locator("#front")), []);

@@ -16,6 +16,7 @@ pub mod acks;
 pub mod advice;
 pub mod backup;
 pub mod backup_task;
+mod callers;
 pub mod caption;
 pub mod claim;
 pub mod evidence;

@@ -8,7 +8,6 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand, toml_string};
 use replicarium_session::{Opened, Opening, Session};
 
-use crate::grid::zone::letter;
 use crate::opening::{NOT_LOADED, refusal, with_settings};
 
 /// A rerun resumes so long before an action, so that the cluster is seen before it.
@@ -140,6 +139,11 @@ fn server_names(scenario: &Scenario, renamed: ServerId, name: &str) -> Override 
     let last = named.fold(renamed, ServerId::max).0;
     let label = |server: ServerId| if server == renamed { name.to_owned() } else { names.label(server) };
     list_setting("cluster.names", (1..=last).map(ServerId).map(label))
+}
+
+/// A zone's letter, as a scenario writes it.
+pub(crate) fn letter(zone: ZoneId) -> char {
+    char::from(b'A' + zone.0 % 26)
 }
 
 fn zone_list(zones: &[ZoneId], name: impl Fn(ZoneId) -> Option<String>) -> Override {

@@ -24,6 +24,9 @@ impl<'a> Situation<'a> {
     /// The advice without a guide. None if the advice about the files applies.
     pub fn service_advice(&self) -> Option<Advice> {
         let service = self.grid.shown_service()?;
+        if let Some(advice) = self.restore_majority() {
+            return Some(advice);
+        }
         let has_visitors = service.calls_per_second > 0;
         if let Some(advice) = self.end_trouble()
             && (has_visitors || advice != Advice::default())

@@ -95,7 +95,8 @@ impl<'a> Situation<'a> {
 
     fn remedy(&self) -> Option<Advice> {
         let mut blocked = self.grid.files().filter(|row| row.exists() && !self.takes_writes(row));
-        self.after_failed_request()
+        self.restore_majority()
+            .or_else(|| self.after_failed_request())
             .or_else(|| blocked.find_map(|row| self.restore_service(row)))
             .or_else(|| self.finish_removal())
             .map(|advice| self.for_whole_zone(advice))
@@ -244,18 +245,16 @@ impl<'a> Situation<'a> {
 
     pub fn second_copy(&self, row: &FileRow) -> Advice {
         let name = short_name(&row.name);
-        match row.free_servers().next() {
-            Some(server) => Advice::offer(
-                format!("Give {name} {} copy.", if row.contents().count() < 2 { "a second" } else { "another" }),
-                format!("Copy it to {server}"),
-                row.copy_to(server),
-            ),
-            None => {
-                let tiers = &self.session.settings().tiers;
-                let tier = tiers.file_tier(&row.name).map(|tier| tiers.name(tier));
-                self.another_server_in(tier, &format!("Another copy of {name} needs another running server."))
-            }
-        }
+        let Some(server) = row.free_servers().next() else {
+            let tiers = &self.session.settings().tiers;
+            let tier = tiers.file_tier(&row.name).map(|tier| tiers.name(tier));
+            return self.another_server_in(tier, &format!("Another copy of {name} needs another running server."));
+        };
+        Advice::offer(
+            format!("Give {name} {} copy.", if row.contents().count() < 2 { "a second" } else { "another" }),
+            format!("Copy it to {server}"),
+            row.copy_to(server),
+        )
     }
 
     pub fn restore_missing_file(&self) -> Option<Advice> {
@@ -270,7 +269,12 @@ impl<'a> Situation<'a> {
         if is_busy {
             return None;
         }
-        let advice = if let Some(advice) = self.complete_write_quorum(row) {
+        let nodes = &self.view.coordinator.nodes;
+        let has_majority = 2 * nodes.iter().filter(|node| node.is_up).count() > nodes.len();
+        let mut hosts = nodes.iter().filter(|_| !has_majority).filter_map(|node| self.grid.column(node.server?));
+        let advice = if let Some(host) = hosts.find(|host| !host.is_running()) {
+            bring_back(host, "A restore needs the coordinator.")
+        } else if let Some(advice) = self.complete_write_quorum(row) {
             advice
         } else if self.has_staying_server() {
             let preview = RestorePreview::new(self.view, self.grid, Some(row.file));

@@ -145,6 +145,10 @@ pub enum ClusterFact {
     LinksCut(usize),
     ZoneWithoutPower(ZoneId),
     ZoneCutOff(ZoneId),
+    /// No node of the coordinator reaches a majority. If it is down, none runs.
+    NoMajority {
+        is_down: bool,
+    },
     Healed,
     /// Some file awaits a server with this role.
     Electing(&'static str),
@@ -244,7 +248,9 @@ impl TableClaim {
                 self,
                 Self::File(_, FileFact::SurvivesUnacknowledged(_))
                     | Self::Request(.., RequestFact::NoServerAnswers)
-                    | Self::Cluster(ClusterFact::WriteUnanswered | ClusterFact::BackedUpExcept(_))
+                    | Self::Cluster(
+                        ClusterFact::WriteUnanswered | ClusterFact::BackedUpExcept(_) | ClusterFact::NoMajority { .. }
+                    )
             )
     }
 
@@ -401,6 +407,10 @@ impl ClusterFact {
             Self::LinksCut(count) => format!("{count} links are cut."),
             Self::ZoneWithoutPower(zone) => format!("{zone} has no power."),
             Self::ZoneCutOff(zone) => format!("{zone} is cut off from the network."),
+            Self::NoMajority { is_down } => {
+                let state = if *is_down { "is down" } else { "has no majority" };
+                format!("The coordinator {state}.\nNo new primary can be chosen.")
+            }
             Self::Healed => "The network is restored.".to_owned(),
             Self::Electing(role) => format!("A new {role} is being chosen."),
             Self::TookOver { servers, .. } if servers.len() > 1 => {

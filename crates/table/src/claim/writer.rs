@@ -12,6 +12,7 @@ use super::service::ServiceFact;
 use super::{ClusterFact, Fate, FileFact, RequestFact, ServerFact, TableClaim, WritePhase};
 use crate::grid::Grid;
 use crate::grid::column::{Column, ServerState};
+use crate::grid::part::Part;
 use crate::grid::row::{FileRow, Status};
 use crate::grid::write_rules::{is_toggle, waits_for_acks};
 use crate::origin::{given, has_workload, is_free_play};
@@ -24,6 +25,9 @@ pub fn claims(session: &Session, view: &View, grid: &Grid, verdicts: &Verdicts) 
         Some(command) if !writer.has_later_fault() => writer.action(&command.plain()),
         None if writer.is_opening() => writer.two_writes("notes.txt"),
         _ => writer.status(),
+    }
+    if let Some(row) = grid.coordinator_row().filter(|row| row.lacks_majority()) {
+        writer.say(ClusterFact::NoMajority { is_down: matches!(row.part, Part::Coordinator { connected: 0, .. }) });
     }
     writer.services(verdicts);
     // A service has no verdict until its code has arrived.

@@ -26,7 +26,8 @@ pub struct Column {
     pub id: ServerId,
     pub state: ServerState,
     pub is_leaving: bool,
-    /// A killed server makes room once another has been added, so that nothing moves at the kill itself.
+    /// A killed server makes room once another has been added, so that nothing moves at the kill itself. A name
+    /// needs the whole width.
     pub is_narrow: bool,
     /// Whether updates wait here for the acks of an earlier one.
     pub has_queue: bool,
@@ -49,7 +50,8 @@ impl Column {
             ServerStatus::Killed => ServerState::Killed,
         };
         let has_queue = server.waiting.as_ref().is_some_and(|waiting| waiting.queued > 0);
-        let is_narrow = state == ServerState::Killed && is_replaced(server.id, session);
+        let is_narrow =
+            state == ServerState::Killed && session.names().get(server.id).is_none() && is_replaced(server.id, session);
         Self {
             id: server.id,
             state,

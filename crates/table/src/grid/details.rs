@@ -19,8 +19,8 @@ use super::column::{Column, ServerRole, ServerState};
 use super::row::{CellState, FileRow, Flaw, Status};
 use super::zone::Zone;
 use super::{CLIENT, Grid, lane};
+use crate::callers::is_cut_from_visitors;
 use crate::origin::is_free_play;
-use crate::verdicts::is_cut_from_visitors;
 
 /// The first words of a longer shard would say little about the file.
 const READABLE_SHARD_BYTES: usize = 120;

@@ -1,15 +1,15 @@
 //! The rows of a service's load balancer and of the coordinator. Each appears only once that part runs on servers.
 
 use replicarium_engine::replication::majority;
-use replicarium_engine::sim::{NodeId, ServerId};
+use replicarium_engine::sim::{CoordinatorId, NodeId, ServerId};
 use replicarium_engine::world::{Command, CoordinatorNodeView, ServiceDescription, ServiceOption, View};
 
 use super::Grid;
 use super::column::{Column, ServerState};
 use super::request::Request;
 use super::service::InstanceState;
+use crate::callers::is_cut_from_visitors;
 use crate::redesign::Redesign;
-use crate::verdicts::is_cut_from_visitors;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Part {
@@ -33,6 +33,8 @@ pub enum HostState {
     Follower,
     /// The node runs, but reaches no majority.
     Minority,
+    /// The node is down although its server runs. After the loss of its disk, it waits for a majority or an operator.
+    Stopped,
     Offline,
     Gone,
 }
@@ -62,7 +64,7 @@ fn free_columns<'a>(grid: &'a Grid, taken: &'a [Host]) -> impl Iterator<Item = &
     running.filter(|column| taken.iter().all(|host| host.server != column.id))
 }
 
-fn connected_nodes(node: &CoordinatorNodeView, view: &View) -> usize {
+fn connected_nodes(node: CoordinatorNodeView, view: &View) -> usize {
     let is_reached = |other: &&CoordinatorNodeView| {
         let ends = [node.id, other.id].map(NodeId::Coordinator);
         let is_cut =
@@ -97,7 +99,8 @@ impl PartRow {
         let nodes = &view.coordinator.nodes;
         let host = |node: &CoordinatorNodeView| {
             let server = node.server?;
-            let state = match connected_nodes(node, view) {
+            let state = match connected_nodes(*node, view) {
+                0 if grid.column(server).is_some_and(Column::is_running) => HostState::Stopped,
                 0 => stopped_state(server, grid),
                 connected if connected < majority(nodes.len()) => HostState::Minority,
                 _ if node.leads => HostState::Leader,
@@ -107,7 +110,7 @@ impl PartRow {
         };
         let hosts: Vec<Host> = nodes.iter().filter_map(host).collect();
         let free = free_columns(grid, &hosts).map(|column| column.id).collect();
-        let connected = nodes.iter().map(|node| connected_nodes(node, view)).max().unwrap_or(0);
+        let connected = nodes.iter().map(|node| connected_nodes(*node, view)).max().unwrap_or(0);
         Self { part: Part::Coordinator { nodes: nodes.len(), connected }, hosts, free }
     }
 
@@ -124,6 +127,17 @@ impl PartRow {
         [self.servers(HostState::Active), self.servers(HostState::Standby)].concat()
     }
 
+    pub fn lacks_majority(&self) -> bool {
+        matches!(self.part, Part::Coordinator { nodes, connected } if connected < majority(nodes))
+    }
+
+    /// The command that starts a stopped node. The hosts are in the order of their nodes.
+    pub fn restart(&self, server: ServerId) -> Option<Command> {
+        let stopped = Host { server, state: HostState::Stopped };
+        let (number, _) = (1..=u8::MAX).zip(&self.hosts).find(|(_, host)| **host == stopped)?;
+        Some(Command::RestartCoordinator { node: CoordinatorId(number) })
+    }
+
     /// The tier to which a balancer keeps.
     pub fn tier<'a>(&self, grid: &'a Grid) -> Option<&'a str> {
         let first = self.hosts.first().filter(|_| matches!(self.part, Part::Balancer(_)))?;
@@ -132,6 +146,10 @@ impl PartRow {
 
     pub fn wanted(&self) -> usize {
         if let Part::Coordinator { nodes, .. } = self.part { nodes } else { self.hosts.len() }
+    }
+
+    pub fn move_to(&self, from: ServerId, to: ServerId) -> Command {
+        self.placed_on(self.hosts.iter().map(|host| if host.server == from { to } else { host.server }).collect())
     }
 
     fn all_servers(&self) -> Vec<ServerId> {
@@ -205,7 +223,8 @@ impl PartRow {
     pub(super) fn requests(&self, grid: &Grid) -> Vec<Request> {
         let starts = self.free.iter().map(|server| self.start_on(*server));
         let removals = self.hosts.iter().map(|host| Request::Give(self.take_off(host.server)));
-        starts.chain(removals).chain([self.fewer(), self.more(grid)]).collect()
+        let restarts = self.hosts.iter().filter_map(|host| self.restart(host.server)).map(Request::Give);
+        starts.chain(restarts).chain(removals).chain([self.fewer(), self.more(grid)]).collect()
     }
 }
 

@@ -8,7 +8,6 @@ use super::column::{Column, ServerState};
 use super::row::{Cell, CellState, FileRow};
 use super::server_action::ServerAction;
 use super::write_rules::WriteRules;
-use super::zone::Zone;
 use crate::redesign::Redesign;
 
 pub const ADD_SERVER: Command = Command::AddServer { zone: None };
@@ -102,7 +101,7 @@ impl Grid {
         requests.extend(self.services.iter().flat_map(|service| service.requests(self)));
         let of_rules = self.write_rules.iter().flat_map(WriteRules::commands);
         requests.extend(self.new_website().into_iter().chain(of_rules).map(Request::Give));
-        requests.extend(self.zones.iter().flat_map(Zone::commands).chain(self.new_zone()).map(Request::Give));
+        requests.extend(self.zone_commands().into_iter().map(Request::Give));
         requests.extend(self.part_rows().flat_map(|row| row.requests(self)));
         requests.extend(self.new_parts().into_iter().map(Request::Give));
         for row in self.shown_rows() {

@@ -8,7 +8,7 @@ use replicarium_stage::words::short_name;
 use super::Grid;
 use super::column::{Column, ServerState};
 use super::request::Request;
-use crate::verdicts::{entry, is_cut_from_callers};
+use crate::callers::{entry, is_cut_from_callers};
 use crate::website::{CAPACITY, FEW, MANY, WEBSITE};
 
 const TRAFFIC: [(&str, u32); 3] = [("none", 0), ("few", FEW), ("many", MANY)];

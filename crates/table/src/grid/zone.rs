@@ -10,8 +10,8 @@ use replicarium_session::Session;
 use super::Grid;
 use super::column::ServerState;
 use super::request::MainButton;
+use crate::callers::is_cut_from_visitors;
 use crate::origin::given;
-use crate::verdicts::is_cut_from_visitors;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Zone {
@@ -57,15 +57,6 @@ impl Zone {
     pub fn new_server(&self) -> Command {
         Command::AddServer { zone: Some(self.id) }
     }
-
-    pub(super) fn commands(&self) -> [Command; 3] {
-        [self.switch().command, self.cut_off(), self.new_server()]
-    }
-}
-
-/// A zone's letter, as a scenario writes it.
-pub fn letter(zone: ZoneId) -> char {
-    char::from(b'A' + zone.0 % 26)
 }
 
 /// By default, servers go round the zones in turn. Any other arrangement, a name or an outage is somebody's design.
@@ -116,6 +107,12 @@ impl Grid {
     pub fn new_zone(&self) -> Option<Command> {
         let mut unused = (0..=u8::MAX).map(ZoneId).filter(|id| self.zones.iter().all(|zone| zone.id != *id));
         (!self.zones.is_empty()).then(|| Command::AddServer { zone: unused.next() })
+    }
+
+    /// What the zones' buttons ask for.
+    pub(super) fn zone_commands(&self) -> Vec<Command> {
+        let own = self.zones.iter().flat_map(|zone| [zone.switch().command, zone.cut_off(), zone.new_server()]);
+        own.chain(self.new_zone()).collect()
     }
 
     /// For a story that is not about them.

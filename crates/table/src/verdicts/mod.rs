@@ -8,12 +8,13 @@ mod cure;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span, Time};
+use replicarium_engine::sim::{ServerId, Span, Time};
 use replicarium_engine::world::ledger::{ServiceRecovery, ServiceRow, ServiceVerdict, SinglePoint};
-use replicarium_engine::world::{Advice, BalancerView, Command, Duty, ServerStatus, ServiceDescription, View};
+use replicarium_engine::world::{Advice, BalancerView, Command, Duty, ServerStatus, View};
 use replicarium_session::Session;
 
 use self::basis::Basis;
+use crate::callers::{is_cut_from_callers, is_cut_from_visitors};
 
 /// Queues drain and routers learn after a change of the basis. So a verdict is tried again after this time, and then
 /// ever more rarely, but at least after the longest.
@@ -242,23 +243,4 @@ fn standbys(service: &str, view: &View) -> Vec<ServerId> {
     let instances = view.services.iter().filter(|one| one.name == service).flat_map(|one| &one.instances);
     let waiting = instances.filter(|instance| instance.duty == Duty::StandsBy).map(|instance| instance.server);
     waiting.filter(|server| !is_suspected(*server) && !is_cut_from_visitors(*server, view)).collect()
-}
-
-/// The server of the load balancer to which a service's visitors send their calls.
-pub fn entry(service: &ServiceDescription) -> Option<ServerId> {
-    Some(service.balancers.iter().find(|balancer| balancer.has_visitors)?.server)
-}
-
-/// Whether an instance is cut off from its load balancer, or else from the visitors.
-pub fn is_cut_from_callers(server: ServerId, service: &ServiceDescription, view: &View) -> bool {
-    let Some(balancer) = entry(service) else { return is_cut_from_visitors(server, view) };
-    let ends = [balancer, server].map(NodeId::from);
-    let is_cut = view.links.iter().any(|link| link.cut && ends.contains(&link.first) && ends.contains(&link.second));
-    is_cut || is_cut_from_visitors(balancer, view)
-}
-
-/// The visitors' calls come from the first client.
-pub fn is_cut_from_visitors(server: ServerId, view: &View) -> bool {
-    let ends = [NodeId::Client(ClientId(1)), server.into()];
-    view.client_cuts.iter().any(|link| link.cut && ends.contains(&link.first) && ends.contains(&link.second))
 }

@@ -5,7 +5,7 @@ use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use super::menu::item_text;
-use super::{Controls, Request};
+use super::{Controls, Request, popover};
 use crate::Table;
 use crate::redesign::Redesign;
 
@@ -67,9 +67,9 @@ pub(super) fn button(table: &Table, controls: Controls<'_>) -> Option<Html> {
 pub(super) fn menu(table: &Table, controls: Controls<'_>, send: &Callback<Request>) -> Option<Html> {
     let button = |Item { id, label, effect, request }| {
         let lock = if let Request::Give(command) = &request { controls.lock(command) } else { None };
-        let onclick = send.reform(move |_| request.clone());
+        let onclick = popover::choose(request, send);
         html! {
-            <button type="button" class="menu-item is-quiet" aria-disabled={lock} popovertarget={MENU} popovertargetaction="hide" data-testid={id} {onclick}>
+            <button type="button" class="menu-item is-quiet" aria-disabled={lock} data-testid={id} {onclick}>
                 { item_text(&label, effect) }
             </button>
         }

@@ -22,6 +22,7 @@ pub mod name_form;
 mod notes;
 pub mod overview;
 mod part_row;
+mod popover;
 mod results;
 mod row;
 mod row_props;

@@ -2,8 +2,10 @@
 
 use replicarium_engine::notation::NAME_LIMIT_CHARACTERS;
 use wasm_bindgen::JsCast as _;
-use web_sys::{Element, HtmlElement, HtmlInputElement};
+use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
+
+use super::popover;
 
 /// The field has no value of its own, because the table is drawn again while the user types.
 pub fn draw(present: &str, rename: Callback<String>) -> Html {
@@ -17,9 +19,7 @@ pub fn draw(present: &str, rename: Callback<String>) -> Html {
             return;
         }
         field.set_value("");
-        if let Ok(Some(popover)) = form.closest("[popover]") {
-            popover.unchecked_into::<HtmlElement>().hide_popover().ok();
-        }
+        popover::close_around(&form);
         rename.emit(name);
     };
     html! {

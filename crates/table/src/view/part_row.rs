@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::menu::item_text;
 use super::stepper::Stepper;
-use super::{Controls, MEANT, Request};
+use super::{Controls, MEANT, Request, popover};
 use crate::Table;
 use crate::grid::Grid;
 use crate::grid::part::{Host, HostState, Part, PartRow};
@@ -113,6 +113,7 @@ fn capsule(table: &Table, row: &PartRow, server: ServerId, controls: Controls<'_
         Some(HostState::Leader) => ("is-active", Some("leader")),
         Some(HostState::Follower) => ("is-active", Some("follower")),
         Some(HostState::Minority) => ("is-standby", Some("no majority")),
+        Some(HostState::Stopped) => ("is-gone", Some("stopped")),
         Some(HostState::Offline) => ("is-gone", Some("offline")),
         Some(HostState::Gone) => ("is-gone", Some("gone")),
     };
@@ -162,13 +163,20 @@ fn menu(row: &PartRow, grid: &Grid, request: &Callback<Request>) -> Html {
             "That node then runs on no server, until you press + on one.",
         ),
     };
+    let restart = |host: &Host| {
+        let onclick = popover::choose(Request::Give(row.restart(host.server)?), request);
+        Some(html! {
+            <button type="button" class="menu-item is-quiet" data-testid={format!("restart-coordinator-{}", host.server)} {onclick}>
+                { item_text(&format!("Restore on {}", grid.names.label(host.server)), "An operator starts that node with the state that it had.") }
+            </button>
+        })
+    };
     let item = |host: &Host| {
-        let command = row.take_off(host.server);
-        let onclick = request.reform(move |_| Request::Give(command.clone()));
+        let onclick = popover::choose(Request::Give(row.take_off(host.server)), request);
         html! {
-            <button type="button" class="menu-item is-quiet" popovertarget={id.clone()} popovertargetaction="hide"
+            <button type="button" class="menu-item is-quiet"
                 data-testid={format!("take-{}-off-{}", look(row).name, host.server)} {onclick}>
-                { item_text(&format!("Take off {}", grid.names.label(host.server)), effect) }
+                { item_text(&format!("Remove from {}", grid.names.label(host.server)), effect) }
             </button>
         }
     };
@@ -176,7 +184,7 @@ fn menu(row: &PartRow, grid: &Grid, request: &Callback<Request>) -> Html {
         <div key={id.clone()} id={id.clone()} class="table-popover panel-dialog" popover="auto" role="dialog" aria-label={title.clone()}>
             <h2>{ title.clone() }</h2>
             <p>{ job }</p>
-            <div class="menu-items">{ for row.hosts.iter().map(item) }</div>
+            <div class="menu-items">{ for row.hosts.iter().filter_map(restart).chain(row.hosts.iter().map(item)) }</div>
             <button type="button" popovertarget={id.clone()} popovertargetaction="hide">{ "Close" }</button>
         </div>
     }

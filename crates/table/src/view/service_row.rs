@@ -1,5 +1,6 @@
 //! A service's row, with a capsule for each instance, and the popover with its settings.
 
+use replicarium_engine::client::ReadTarget;
 use replicarium_engine::text::{counted, listed, visible};
 use replicarium_engine::world::Command;
 use replicarium_engine::world::ledger::ServiceVerdict;
@@ -102,11 +103,15 @@ fn capsule(
     let start =
         controls.request.filter(|_| state == InstanceState::Free).map(|request| (request, service.start_on(server)));
     let lacks_file = verdict(table, service).is_some_and(|verdict| verdict.lacks_file_on(server));
+    let file = service.reads.as_ref().and_then(|name| table.grid.row(name));
+    let lacks_primary = service.read_from == ReadTarget::Primary
+        && file.is_some_and(|row| row.exists() && row.protocol.has_leader() && row.primary.is_none());
     let (class, word) = match state {
         InstanceState::Free if start.is_some() => ("is-free", None),
         InstanceState::Empty | InstanceState::Free => ("is-empty", None),
         InstanceState::Starting => ("is-standby", Some("starting…")),
         InstanceState::Standby => ("is-standby", Some("standby")),
+        InstanceState::Active if lacks_file && lacks_primary => ("is-lost", Some("no primary")),
         InstanceState::Active if lacks_file => ("is-lost", Some("no file")),
         InstanceState::Active => ("is-active", Some("active")),
         InstanceState::Unreachable => ("is-lost", Some("unreachable")),

@@ -5,12 +5,12 @@ use replicarium_stage::style::Icon;
 use yew::prelude::*;
 
 use super::menu::item_text;
-use super::{Controls, MEANT, Request, name_form, notes};
+use super::{Controls, MEANT, Request, name_form, notes, popover};
 use crate::Table;
 use crate::grid::server_action::ServerAction;
-use crate::grid::zone::{Zone, letter};
+use crate::grid::zone::Zone;
 use crate::monitor::Mark;
-use crate::redesign::Redesign;
+use crate::redesign::{Redesign, letter};
 
 fn mark<'a>(table: &'a Table, zone: &Zone) -> Option<Mark<'a>> {
     table.monitor.as_ref()?.zone_mark(zone.id)
@@ -59,7 +59,7 @@ fn bar(table: &Table, zone: &Zone, controls: Controls<'_>) -> Html {
             <>
                 <button type="button" tabindex="-1" class={classes!("table-power", is_meant.then_some(MEANT))} aria-disabled={lock}
                     aria-label={format!("{} in {name}", switch.label)} data-testid={format!("power-{letter}")} {onclick}>
-                    <span>{ if zone.has_power { "Cut" } else { "Restore" } }<span>{ " the power" }</span></span>
+                    <span>{ switch.label }</span><span>{ if zone.has_power { "Power off" } else { "Power on" } }</span>
                 </button>
                 <button type="button" tabindex="-1" class="table-zone-more is-quiet" aria-label={format!("More for {name}")} aria-haspopup="dialog"
                     popovertarget={menu_id(zone)} data-testid={menu_id(zone)}>{ Icon::EllipsisVertical.draw() }</button>
@@ -86,9 +86,9 @@ fn menu(table: &Table, zone: &Zone, controls: Controls<'_>, request: &Callback<R
     let name = table.grid.names.label(zone.id);
     let item = |test_id: &str, label: &str, effect: &str, command: Command| {
         let lock = controls.lock(&command);
-        let onclick = request.reform(move |_| Request::Give(command.clone()));
+        let onclick = popover::choose(Request::Give(command), request);
         html! {
-            <button type="button" class="menu-item is-quiet" aria-disabled={lock} popovertarget={id.clone()} popovertargetaction="hide"
+            <button type="button" class="menu-item is-quiet" aria-disabled={lock}
                 data-testid={format!("{test_id}-{}", letter(zone.id))} {onclick}>{ item_text(label, effect) }</button>
         }
     };

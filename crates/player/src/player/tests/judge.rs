@@ -369,6 +369,17 @@ impl<'a> Judge<'a> {
             ClusterFact::ZoneCutOff(zone) => {
                 self.view.servers.iter().all(|server| server.zone != *zone || !self.is_reachable(server.id))
             }
+            ClusterFact::NoMajority { is_down } => {
+                let nodes = &self.view.coordinator.nodes;
+                let running = nodes.iter().filter(|node| node.is_up).count();
+                let is_between_nodes = |end: NodeId| matches!(end, NodeId::Coordinator(_));
+                let is_split = self
+                    .view
+                    .links
+                    .iter()
+                    .any(|link| link.cut && is_between_nodes(link.first) && is_between_nodes(link.second));
+                (2 * running <= nodes.len() || is_split) && *is_down == (running == 0)
+            }
             ClusterFact::Healed => self.view.links.iter().all(|link| !link.cut),
             ClusterFact::Electing(_) => !self.is_at_rest && names().any(|name| self.leader(name).is_none()),
             ClusterFact::TookOver { servers, files, .. } => {

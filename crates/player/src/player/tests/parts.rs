@@ -124,3 +124,38 @@ fn a_row_offers_only_the_servers_of_its_tier() {
     let advice = Situation::new(&session, &view, &grid, true).second_copy(grid.row("a").unwrap());
     assert_eq!(advice.meant, Some(Command::AddServerToTier { tier: "db".to_owned(), zone: None }));
 }
+
+#[test]
+fn the_loss_of_the_coordinator_is_told_and_the_advice_restores_it() {
+    let mut visitor = without_guide();
+    visitor.press(visitor.grid().new_coordinator().unwrap());
+    visitor.rest();
+    visitor.press(Command::Kill { server: S1 });
+    for label in ["Restart S1", "Restore the coordinator"] {
+        let caption = visitor.take(label);
+        assert!(caption.contains("The coordinator is down."), "{caption}");
+    }
+    visitor.rest();
+    assert!(!visitor.coordinator().lacks_majority() && visitor.row("notes.txt").primary.is_some());
+}
+
+#[test]
+fn after_a_power_cut_the_advice_spreads_every_part_until_no_zone_is_marked() {
+    let mut visitor = without_guide();
+    visitor.redesign(Redesign::TwoZones).unwrap();
+    visitor.give(visitor.service().with_option(ServiceOption::Balancer(vec![S1, S2])));
+    visitor.press(visitor.grid().new_coordinator().unwrap());
+    let mut labels = Vec::new();
+    for _ in 0..16 {
+        visitor.rest();
+        check_page(&visitor).unwrap();
+        let Some(offer) = visitor.advice().offer.clone() else { break };
+        visitor.press_offer(&offer.label);
+        labels.push(offer.label);
+    }
+    assert!(labels.iter().any(|label| label == "Cut the power") && visitor.advice().offer.is_none(), "{labels:?}");
+    for zone in &visitor.grid().zones {
+        let outage = TimedCommand { at: Time::ZERO, command: zone.switch().command };
+        assert!(calls_after(visitor.session(), WEBSITE, &[outage]).are_all_served(), "{}: {labels:?}", zone.id);
+    }
+}
