@@ -31,7 +31,7 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// The calls that have begun since a time.
+    /// The calls that have ended since a time. A fault hits those that were under way too.
     pub fn since(since: Time, title: String, service: &Service, session: &Session) -> Self {
         Self { title, bars: visitors::ended_since(since, service, session), has_write: false }
     }

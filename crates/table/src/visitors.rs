@@ -161,12 +161,12 @@ pub(crate) fn rounded_wait(wait: Span) -> Span {
     rounded(wait, WAIT_UNIT).max(WAIT_UNIT)
 }
 
-/// The calls from a time up to the first that still waits. Later ones would count only if they were refused at once.
+/// The calls that had not ended before a time, up to the first that still waits. Later ones would count only if they were refused at once.
 pub(crate) fn ended_since(since: Time, service: &Service, session: &Session) -> Vec<Bar> {
     let recent = Calls::new(service, session);
     let mut bars = Vec::new();
     let mut is_past_waiting = false;
-    for call in recent.all.iter().filter(|call| call.started >= since) {
+    for call in recent.all.iter().filter(|call| call.ended.as_ref().is_none_or(|(at, _)| *at >= since)) {
         let answer = recent.answer(call);
         match &call.ended {
             None => is_past_waiting = true,

@@ -87,23 +87,23 @@ fn each_step_takes_at_most_three_presses_and_keeps_its_result_under_its_own_name
 1. The website runs on S2. [Kill S2]
 1. The website is down. [Next: Failover]
    1 instance, running: All 45 got a page, with waits up to 30 ms.
-   1 instance, S2 killed: 17 of 17 got no page.
+   1 instance, S2 killed: 18 of 18 got no page.
 2. The website runs on S2. [Add a standby]
 2. The website runs on S2, and S3 stands by. [Kill S2]
 2. The standby on S3 took over. That is a failover. [Next: More visitors]
-   1 instance, S2 killed: 17 of 17 got no page.
-   1 active + 1 standby, S2 killed: All 35 got a page, with waits up to 250 ms.
+   1 instance, S2 killed: 18 of 18 got no page.
+   1 active + 1 standby, S2 killed: All 36 got a page, with waits up to 440 ms.
 3. Visitors queue at S3, while the standby does nothing. [Share the load]
    1 active + 1 standby, many visitors: 15 of 45 got no page, with waits up to 230 ms.
 3. S2 and S3 share the visitors. That is redundancy for speed. [Next: Kill S3]
    1 active + 1 standby, many visitors: 15 of 45 got no page, with waits up to 230 ms.
    2 active instances, many visitors: All 45 got a page, with waits up to 30 ms.
 4. More visitors come than S2 can serve. [Try 3 instances]
-   2 active instances, S3 killed: 35 of 146 got no page, with waits up to 420 ms.
+   2 active instances, S3 killed: 35 of 151 got no page, with waits up to 420 ms.
 4. The website runs on S1, S2 and S3. [Kill S3]
 4. S1 and S2 still serve every visitor. [Next: Consistency]
-   2 active instances, S3 killed: 35 of 146 got no page, with waits up to 420 ms.
-   3 active instances, S3 killed: All 175 got a page, with waits up to 260 ms.
+   2 active instances, S3 killed: 35 of 151 got no page, with waits up to 420 ms.
+   3 active instances, S3 killed: All 180 got a page, with waits up to 260 ms.
 5. Each instance reads the nearest copy. [Change notes.txt]
 5. A later visitor got the old text. That breaks consistency. [Read from the primary]
    Reading the nearest copy: 3 of 45 got the old text, with waits up to 30 ms.
