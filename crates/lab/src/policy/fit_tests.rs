@@ -78,12 +78,19 @@ fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refus
         "erasure" => shards_refusal(numbers(["data_shards", "parity_shards", "extra_shards"]), servers, copies),
         "quorum" => quorums_refusal(numbers(["replication_factor", "write_quorum", "read_quorum"]), servers, copies),
         "primary-replica" if rule("when_short") == "\"wait\"" => {
+            let acks = rule("acks").parse::<usize>().ok()?;
+            let tiers = &settings.tiers;
+            if let Some(tier) = tiers.files.values().find(|tier| tiers.servers(**tier).len() <= acks) {
+                let message =
+                    format!("expected at least {} servers, because a write waits for {acks} replicas", acks + 1);
+                return Some((format!("cluster.tiers.{}", tiers.name(*tier)), message));
+            }
             let grows = scenario.plan.iter().any(|timed| matches!(timed.command, Command::AddServer { .. }));
             // A client without a workload writes nothing that would wait for acks.
             let idle = (1..).zip(&settings.clients).filter(|(_, client)| client.workload.is_none());
             let idle: Vec<String> = idle.map(|(number, _): (usize, _)| format!("clients[{number}].copies")).collect();
             let copies = copies.into_iter().filter(|(field, _)| !idle.contains(field)).collect();
-            acks_refusal(rule("acks").parse().ok()?, (!grows).then_some(servers), copies)
+            acks_refusal(acks, (!grows).then_some(servers), copies)
         }
         "multi-primary" => edits_refusal(scenario, rule("resolution").trim_matches('"')),
         _ => None,
