@@ -41,7 +41,7 @@ fn each_step_shows_an_outage_and_then_its_cure() {
 3. The website is down. No load balancer is running. The standby lost its power together with the balancer. [Move the standby]
    Balancers in 1 zone, Zone A off: failed
 3. The load balancer runs on S1 and S3. Now each zone has a balancer, an instance and the file. [Cut the power in Zone A]
-3. The website is up without Zone A. The coordinator named a new primary. But where does it run? [Next: Who decides?]
+3. The website is up without Zone A. The coordinator named a new primary. But what if it fails too? [Next: Who decides?]
    Balancers in 1 zone, Zone A off: failed
    Balancers in 2 zones, Zone A off: served
 4. The coordinator runs on S1, S2 and S4. So far it was outside both zones. A failover needs 2 of its 3 nodes. [Cut the power in Zone A]

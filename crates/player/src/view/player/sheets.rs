@@ -125,7 +125,7 @@ fn data_centre_recap(buttons: Html) -> Html {
             <ul class="recap" tabindex="-1" autofocus=true data-testid="recap">
                 <li>{ "A lone " }<b>{ "load balancer" }</b>{ " is a single point of failure. A standby can take over its address." }</li>
                 <li>{ "The servers of a " }<b>{ "zone" }</b>{ " fail together, so each part needs a spare in another zone." }</li>
-                <li>{ "A failover needs a " }<b>{ "majority" }</b>{ " of the coordinator. Two zones can't each have one, so it takes three." }</li>
+                <li>{ "A failover needs a " }<b>{ "majority" }</b>{ " of the coordinator. With two zones, one holds that majority, so it takes a third." }</li>
             </ul>
             <div class="actions">
                 <a class="button next" href="#/course/survive-a-data-centre" data-testid="guide-challenge">{ "Next: A graded challenge" }</a>

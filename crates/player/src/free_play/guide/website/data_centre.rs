@@ -98,7 +98,7 @@ const CUT_ONE_BALANCER: Script = Script {
     subject: Subject::Balancer,
     question: "Now each zone has a balancer, an instance and the file.",
     survives: true,
-    conclusion: "The coordinator named a new primary. But where does it run?",
+    conclusion: "The coordinator named a new primary. But what if it fails too?",
     label: "Next: Who decides?",
     next: design(&COORDINATOR_IN_TWO),
 };

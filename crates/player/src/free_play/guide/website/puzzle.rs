@@ -114,15 +114,22 @@ const EACH_ZONE: Puzzle = Puzzle {
     next_move: spread,
 };
 
+/// No design of a puzzle has the bandwidth for a large file.
+fn is_small_page(row: &FileRow) -> bool {
+    const BYTES_LIMIT: u64 = 100_000;
+    row.exists() && row.contents().all(|content| content.size_bytes() <= BYTES_LIMIT)
+}
+
 pub(super) fn moment(step: WebsiteStep, situation: &Situation<'_>, memory: &mut Memory) -> GuideFrame {
     let design = first_design(step);
     let puzzle = match step.guide() {
         WebsiteGuide::Instances => EACH_SERVER,
         WebsiteGuide::DataCentre => EACH_ZONE,
     };
-    let service = situation.grid.shown_service().filter(|service| {
-        service.reads.as_ref().and_then(|name| situation.grid.row(name)).is_some_and(FileRow::exists)
-    });
+    let service = situation
+        .grid
+        .shown_service()
+        .filter(|service| service.reads.as_ref().and_then(|name| situation.grid.row(name)).is_some_and(is_small_page));
     let Some((service, verdict)) = service.and_then(|service| Some((service, situation.verdict(service)?))) else {
         return set_up(design, situation);
     };
@@ -245,7 +252,7 @@ fn hint(puzzle: &Puzzle, asked: u8, service: &Service, verdict: &Verdict, situat
         return Advice::hint("Every visitor needs a page. Change the design with − and +, and then test it.");
     }
     match (puzzle.next_move)(service, verdict, situation) {
-        None => Advice::hint("No mark is left, so test your design."),
+        None => Advice::hint("There is no mark, so test your design."),
         Some(cure) if !verdict.serves_all() => {
             let label = cure.offer.as_ref().map_or_default(|offer| format!("{}.", offer.label));
             if cure.text.is_empty() { cure.after(&label) } else { cure }
