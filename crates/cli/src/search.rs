@@ -191,7 +191,11 @@ fn print(host: &dyn Host, heading: &str, report: &SearchReport, json: bool, save
         (None, Some(path)) => host.note(&format!("nothing was found, so {} was not written", path.display())),
         (_, None) => {}
     }
-    Ok(if report.counterexample.is_some() { ExitStatus::Failure } else { ExitStatus::Success })
+    Ok(match report.counterexample {
+        Some(_) => ExitStatus::Failure,
+        None if report.coverage.allows_loss => ExitStatus::Undecided,
+        None => ExitStatus::Success,
+    })
 }
 
 fn lines(heading: &str, report: &SearchReport) -> Lines {

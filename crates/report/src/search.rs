@@ -114,6 +114,9 @@ pub struct CoverageReport {
     pub fewest_disks: Option<usize>,
     /// How many of those must be destroyed to lose the write. That is all of them, unless they hold shards.
     pub fatal_disks: Option<usize>,
+    /// Whether the allowed faults can destroy that many, so that finding nothing clears nothing.
+    #[serde(default)]
+    pub allows_loss: bool,
 }
 
 impl SearchReport {
@@ -175,6 +178,7 @@ impl CoverageReport {
             walks: coverage.walks,
             fewest_disks: coverage.fewest_disks(),
             fatal_disks: coverage.fatal_disks(),
+            allows_loss: coverage.allows_loss(),
         }
     }
 }

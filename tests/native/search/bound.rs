@@ -66,6 +66,23 @@ fn the_limits_hold_and_a_search_without_a_find_states_the_bound() {
 }
 
 #[test]
+fn a_primary_that_stops_waiting_for_acks_loses_a_write_with_one_disk() {
+    assert_replays(&find(&session("protocol = { acks = 1, when_short = { go_async = '3 s' } }"), destroying(1)));
+}
+
+#[test]
+fn a_bound_within_the_allowed_disks_is_no_all_clear() {
+    let mut only_disks = destroying(3);
+    only_disks.kinds = Some(vec![SearchFault::DiskLoss]);
+    let result = session(THREE_OF_FIVE).search(only_disks).expect("it runs");
+    assert!(
+        result.coverage.allows_loss() && result.sentence.starts_with("This design can lose"),
+        "{}",
+        result.sentence
+    );
+}
+
+#[test]
 fn a_lower_ack_level_lowers_the_bound() {
     for (weaker, fewest) in [("clients = [{}, { acks = 'none' }]", 1), ("protocol.ack_when = 'in memory'", 0)] {
         let mut settings = destroying(1);

@@ -42,7 +42,7 @@ fn an_all_clear_names_the_files_and_faults_that_it_left_out() {
     settings.schedules = 5;
     let result = design.search(settings).expect("it runs");
     assert_eq!(result.coverage.files[..3], ["1.txt", "2.txt", "3.txt"]);
-    let expected = "in 5 schedules, but 4.txt, notes.txt and 9 kinds of fault were not tested.";
+    let expected = "in 5 schedules, but 4.txt, notes.txt, some single faults and 9 kinds of fault were not tested.";
     assert!(result.sentence.contains(expected), "{}", result.sentence);
 }
 

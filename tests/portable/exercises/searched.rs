@@ -63,7 +63,7 @@ fn a_design_that_the_search_cannot_break_passes_and_the_grade_says_what_was_trie
 fn the_grade_says_if_the_budget_did_not_cover_every_single_fault() {
     for (schedules, is_short) in [("10", true), ("400", false)] {
         let grade = graded(&with(&SEARCH.replace("100", schedules)), "set = ['protocol.acks = 1']");
-        assert_eq!(grade.criteria[0].found.contains("The search tried only"), is_short, "{grade:?}");
+        assert_eq!(grade.criteria[0].found.contains("some single faults"), is_short, "{grade:?}");
     }
 }
 

@@ -15,7 +15,6 @@ use replicarium_table::trial::{Fix, ShownTrials};
 use super::FreePlay;
 use super::attack_playback::Playback;
 use super::guide::LaterSteps;
-use super::mode::Mode;
 use crate::free_play::step::{Advice, Step};
 use crate::search::attack::{Attack, Finding, Order};
 use crate::search::report::Report;
@@ -117,6 +116,11 @@ impl AttackRun {
         [fact].into_iter().chain(stoppage.map(AttackFact::WouldStop)).map(TableClaim::Attack).collect()
     }
 
+    /// Whether the attack has not begun, because a service needs help first.
+    pub(super) fn awaits_repair(&self) -> bool {
+        matches!(self.phase, Phase::NothingFound { fact: AttackFact::InTrouble { .. }, .. })
+    }
+
     pub(super) fn advice(&self) -> Advice {
         let kills = self.order.kills;
         match (&self.phase, &self.fix) {
@@ -192,16 +196,16 @@ const NOT_BEGUN: Phase = Phase::Searching(Progress { done: 0, total: 0 });
 impl FreePlay {
     /// Lets the cluster come to rest, and attacks it there.
     pub(crate) fn begin_attack(&mut self, kills: usize) {
-        self.mode = Mode::OwnCluster;
+        self.mode.end();
         self.seek_share(1.0);
         self.announcer.restart();
-        self.mode = Mode::Attack(Box::new(AttackRun::new(Order { kills, repeated: None }, NOT_BEGUN)));
+        self.mode.begin_attack(AttackRun::new(Order { kills, repeated: None }, NOT_BEGUN));
         self.show_jump();
     }
 
     pub(crate) fn end_attack(&mut self) {
-        if matches!(self.mode, Mode::Attack(_) | Mode::KillTest(_) | Mode::Acks(_)) {
-            self.mode = Mode::OwnCluster;
+        if self.mode.has_way_back() {
+            self.mode.end();
             self.show_jump();
         }
     }
@@ -275,7 +279,7 @@ impl FreePlay {
         if attack.losses.is_empty() {
             again.saved_service = attack.stoppage().map(|stoppage| stoppage.service.clone());
         }
-        self.mode = Mode::Attack(Box::new(again));
+        self.mode.begin_attack(again);
         self.show_jump();
         Ok(())
     }

@@ -15,7 +15,7 @@ use replicarium_session::analysis::{
 use replicarium_stage::words::short_name;
 use replicarium_table::claim::{AllClear, AttackFact};
 use replicarium_table::grid::Grid;
-use replicarium_table::grid::service::{noun, title};
+use replicarium_table::grid::service::noun;
 use replicarium_table::origin::ADDED_SERVERS_LIMIT;
 use replicarium_table::trial::{AttackStep, Fix, Loss, Stoppage};
 
@@ -130,7 +130,7 @@ impl Attacker for Work {
                     self.phase = Phase::Killing(sets);
                     waiting
                 },
-                refusal,
+                |fact| Finding::Nothing { fact, can_kill_more: false, report: None },
             ),
             Phase::Killing(mut sets) => match sets.pop_front() {
                 Some(servers) => {
@@ -208,11 +208,11 @@ impl Work {
     }
 
     /// A service that is already in trouble comes before any attack.
-    fn present_trouble(&self) -> Option<String> {
+    fn present_trouble(&self) -> Option<AttackFact> {
         let world = self.session.world();
         world.service_names().find_map(|name| {
             let verdict = world.lasting_service_trouble(name)?.verdict;
-            Some(format!("{} is {verdict} already.\nFix that before any attack.", title(name)))
+            Some(AttackFact::InTrouble { service: name.to_owned(), verdict })
         })
     }
 
@@ -257,7 +257,7 @@ impl Work {
             let blocked =
                 grid.files().find(|row| row.exists() && refuses_writes(&world, &world.ledger_row(row.file), 0));
             let coverage = &result.coverage;
-            let fact = if coverage.fatal_disks().is_some_and(|fatal| fatal <= coverage.lost_disks) {
+            let fact = if coverage.allows_loss() {
                 report.summary = Some(verdict::sentence(result));
                 let runs = counted(coverage.schedules, "run");
                 AttackFact::NothingFound(format!(

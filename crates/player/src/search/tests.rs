@@ -77,7 +77,7 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
     assert_eq!(
         headline(&game),
         "In 300 runs, the service always came back, and no acknowledged write was lost with at most one disk destroyed, \
-         but membership changes, wrong clocks and corrupt copies were not tested. \
+         but some single faults, membership changes, wrong clocks and corrupt copies were not tested. \
          An acknowledged write to notes.txt may be on just 2 disks, and destroying those loses it."
     );
     let steps = captions(&survived(&game));

@@ -3,15 +3,10 @@
 use replicarium_engine::replication::{Property, counted};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
-use replicarium_session::analysis::{Counterexample, Coverage, SearchFault, SearchGoal, SearchResult};
+use replicarium_session::analysis::{Counterexample, SearchGoal, SearchResult};
 
 /// The levels of the game, by the number of disks that may be destroyed.
 const LEVELS: [&str; 4] = ["none", "one", "two", "three"];
-
-/// How many disks a schedule could destroy.
-fn lost_disks(coverage: &Coverage) -> usize {
-    if coverage.kinds.contains(&SearchFault::DiskLoss) { coverage.lost_disks.min(coverage.faults) } else { 0 }
-}
 
 /// The failure, or else what was tried without finding one.
 pub(crate) fn sentence(result: &SearchResult) -> String {
@@ -27,10 +22,10 @@ pub(crate) fn sentence(result: &SearchResult) -> String {
         return result.sentence.clone();
     }
     let bound = coverage.bound_sentence().map_or_default(|bound| format!(" {bound}"));
-    if coverage.faults > 0 && coverage.fatal_disks().is_some_and(|fatal| fatal <= lost_disks(coverage)) {
+    if coverage.allows_loss() {
         return format!("This design can lose a write, although {runs} with the chosen faults didn't show it.{bound}");
     }
-    let limit = match lost_disks(coverage) {
+    let limit = match coverage.destroyable_disks() {
         _ if coverage.faults == 0 => "without any fault".to_owned(),
         0 => "while every disk was kept".to_owned(),
         1 => "with at most one disk destroyed".to_owned(),
@@ -46,8 +41,8 @@ pub(crate) fn sentence(result: &SearchResult) -> String {
 /// The number of disks to destroy next, and its word, after a whole search has found nothing.
 pub(crate) fn next_level(result: &SearchResult) -> Option<(usize, &'static str)> {
     let SearchResult { counterexample: None, is_complete: true, coverage, .. } = result else { return None };
-    let now = lost_disks(coverage);
-    let next = lost_disks(coverage) + 1;
+    let now = coverage.destroyable_disks();
+    let next = coverage.destroyable_disks() + 1;
     let can_rise = now > 0 && next <= coverage.faults && coverage.goals.contains(&SearchGoal::LostWrite);
     if can_rise { LEVELS.get(next).map(|word| (next, *word)) } else { None }
 }

@@ -3,6 +3,7 @@
 use replicarium_engine::check::{Omission, Scope};
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::text::counted;
+use replicarium_engine::world::ledger::ServiceVerdict;
 
 use super::{file_names, full_or, server_names};
 use crate::grid::service::{noun, title};
@@ -31,6 +32,11 @@ pub enum AttackFact {
         unacknowledged_on: Option<Vec<ServerId>>,
     },
     AllClear(AllClear),
+    /// This service is down or overloaded without any attack.
+    InTrouble {
+        service: String,
+        verdict: ServiceVerdict,
+    },
     /// Why there is neither an attack nor an all-clear: a headline, a line break, and a remark.
     NothingFound(String),
 }
@@ -98,6 +104,9 @@ impl AttackFact {
                 format!("The same attack now loses nothing.{remark}")
             }
             Self::AllClear(all_clear) => all_clear.words(),
+            Self::InTrouble { service, verdict } => {
+                format!("{} is {verdict} already.\nFix that first.", title(service))
+            }
             Self::NothingFound(words) => words.clone(),
         }
     }

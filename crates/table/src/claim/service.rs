@@ -37,6 +37,8 @@ pub enum ServiceFact {
     /// The last action has made these share the load.
     Shared(Vec<ServerId>),
     Reads(ReadTarget),
+    /// No instance is active while one hands over to another, and the calls wait.
+    HandsOver,
     Runs {
         active: Vec<ServerId>,
         standbys: Vec<ServerId>,
@@ -60,6 +62,7 @@ impl ServiceFact {
             Some(Outage::LacksFile { .. }) => Self::LacksFile(service.reads.clone().unwrap_or_default()),
             Some(Outage::CutOff(servers)) => Self::CutOff(servers.clone()),
             None if verdict.is_overloaded() => Self::Overloaded { active, has_standby: !standbys.is_empty() },
+            None if active.is_empty() => Self::HandsOver,
             None => match given(session).next_back() {
                 Some(Command::SetService { service: name, options }) if *name == service.name => match options[..] {
                     [ServiceOption::ReadFrom(_)] => Self::Reads(service.read_from),
@@ -157,6 +160,7 @@ impl ServiceFact {
             Self::Reads(ReadTarget::Primary) => "Each instance reads from the primary.".to_owned(),
             Self::Reads(ReadTarget::Nearest) => "Each instance reads the nearest copy.".to_owned(),
             Self::Reads(ReadTarget::Any) => "Each instance reads any copy.".to_owned(),
+            Self::HandsOver => format!("{subject} is moving to another server."),
             Self::Runs { active, standbys } => {
                 let runs = format!("{subject} runs on {}", server_names(active));
                 match standbys.len() {

@@ -11,7 +11,7 @@ use super::website::without_guide;
 use super::{S1, S2, S3};
 use crate::action::Action;
 use crate::free_play::guide::WebsiteStep;
-use crate::player::message::{RunMessage, SearchMessage};
+use crate::player::message::{Message, RunMessage, SearchMessage};
 
 impl Visitor {
     fn give_in_turn(&mut self, commands: impl IntoIterator<Item = Command>) {
@@ -97,4 +97,24 @@ fn a_former_primary_comes_back_as_a_replica() {
     let mut visitor = without_guide();
     visitor.give_in_turn(crash_and_restart);
     assert!(visitor.caption().starts_with("S1 is back as a replica. S2 stays primary."), "{}", visitor.caption());
+}
+
+#[test]
+fn the_advice_brings_the_coordinator_back_before_a_restore() {
+    let mut visitor = Visitor::after_opening();
+    visitor.send(Message::BackUp);
+    visitor.rest();
+    visitor.give_in_turn([
+        Command::Delete { file: "notes.txt".to_owned() },
+        Command::PlaceCoordinator { servers: vec![S1] },
+        Command::Kill { server: S1 },
+    ]);
+    for _ in 0..4 {
+        if !visitor.row("draft.txt").exists() {
+            visitor.press_offer(&visitor.advice().offer.clone().unwrap().label);
+            visitor.send(Message::Confirm);
+            visitor.rest();
+        }
+    }
+    assert!(visitor.row("draft.txt").exists(), "{} {}", visitor.caption(), visitor.advice().text);
 }

@@ -101,6 +101,7 @@ pub(super) fn holds(session: &Session, name: &str, fact: &ServiceFact) -> bool {
         }
         ServiceFact::Shared(servers) => described.shares_load && serve(servers),
         ServiceFact::Reads(target) => described.read_from == *target,
+        ServiceFact::HandsOver => described.active.iter().all(is_cut),
         ServiceFact::Runs { active, standbys } => {
             serve(active) && standbys.iter().all(|server| does(server, Duty::StandsBy))
         }

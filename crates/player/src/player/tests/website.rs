@@ -292,4 +292,6 @@ fn an_overload_is_counted_fairly_and_comes_before_any_attack() {
     assert!((of / 5..=of / 2).contains(&failed), "{failed} of {of}");
     visitor.send(SearchMessage::Begin);
     visitor.wait_until(|visitor| visitor.caption().starts_with("The website is overloaded already."));
+    visitor.take("Share the load");
+    assert!(!visitor.free_play().shows_attack() && visitor.service().shares_load);
 }

@@ -66,19 +66,23 @@ impl DiskBound {
 
         let detection = origin.failover.as_micros().div_ceil(origin.unit.as_micros().max(1));
         let via = if target.has_leader { None } else { holders.first().and_then(role) };
+        let write = Decision::Write(self.client, via);
+        let until_missed = Decision::Wait(ScheduledWait::Units(detection + MEMBERSHIP_UNITS));
         // An in-sync set has to shrink first. Any other write is better made before the servers are missed.
-        let wait = if self.waits_for_all { detection + MEMBERSHIP_UNITS } else { 0 };
-        let schedule = |mut decisions: Vec<Decision>| {
-            decisions.extend([
-                Decision::Wait(ScheduledWait::Units(wait)),
-                Decision::Write(self.client, via),
-                Decision::Wait(ScheduledWait::Answer),
-            ]);
+        let prompt = if self.waits_for_all { until_missed.clone() } else { Decision::Wait(ScheduledWait::Units(0)) };
+        // A leader may stop waiting for acks only after an earlier write has waited in vain.
+        let preludes = [vec![prompt], vec![write.clone(), until_missed]];
+        let schedule = |prelude: &[Decision], isolation: &[Decision]| {
+            let mut decisions = [isolation, prelude, &[write.clone(), Decision::Wait(ScheduledWait::Answer)]].concat();
             decisions.extend(inject(holders, InjectedFault::Kill).into_iter().take(self.victims));
             let ending = ScheduleEnd::Watch(origin.session.now() + origin.failover + origin.settling);
             Schedule { target: index, decisions, ending }
         };
-        isolations.into_iter().map(schedule).collect()
+        let schedule = &schedule;
+        preludes
+            .iter()
+            .flat_map(|prelude| isolations.iter().map(move |isolation| schedule(prelude, isolation)))
+            .collect()
     }
 }
 

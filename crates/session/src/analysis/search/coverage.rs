@@ -1,6 +1,6 @@
 //! What a search has tried.
 
-use replicarium_engine::check::Scope;
+use replicarium_engine::check::{Omission, Scope};
 use replicarium_engine::replication::counted;
 use replicarium_engine::text::{listed, shortened};
 
@@ -61,11 +61,15 @@ impl Coverage {
         let mut files: Vec<String> = origin.targets.iter().map(|target| target.name.clone()).collect();
         let has_other_file = tried.cases + tried.loads > 0 && origin.targets.iter().any(|target| target.has_other_file);
         files.extend(has_other_file.then(|| OTHER_FILE.to_owned()));
+        let mut scope = origin.scope.clone();
+        if tried.singles < space.singles {
+            scope = scope.without(Omission::Cases("some single faults".to_owned()));
+        }
         Self {
             goals: origin.goals.clone(),
             kinds: origin.kinds.clone(),
             files,
-            scope: origin.scope.clone(),
+            scope,
             faults: origin.faults,
             lost_disks: origin.lost_disks,
             schedules,
@@ -96,7 +100,23 @@ impl Coverage {
         self.bound.as_ref().map(DiskBound::fatal_disks)
     }
 
-    /// Those two numbers as a sentence.
+    /// How many disks a schedule could destroy.
+    #[must_use]
+    pub fn destroyable_disks(&self) -> usize {
+        if self.kinds.contains(&SearchFault::DiskLoss) { self.lost_disks.min(self.faults) } else { 0 }
+    }
+
+    /// Whether the contract lets the allowed faults lose a write. A search that finds none has then cleared nothing.
+    #[must_use]
+    pub fn allows_loss(&self) -> bool {
+        let clears_memory =
+            |kind| matches!(kind, &(SearchFault::DiskLoss | SearchFault::Crash | SearchFault::PowerCut));
+        self.faults > 0
+            && self.kinds.iter().any(clears_memory)
+            && self.fatal_disks().is_some_and(|fatal| fatal <= self.destroyable_disks())
+    }
+
+    /// The fewest and the fatal disks as a sentence.
     #[must_use]
     pub fn bound_sentence(&self) -> Option<String> {
         self.bound.as_ref().map(DiskBound::sentence)

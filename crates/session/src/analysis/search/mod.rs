@@ -43,6 +43,7 @@ mod targets;
 mod trial;
 mod walk;
 
+use replicarium_engine::text::counted;
 use replicarium_engine::world::Placement;
 
 pub use self::counterexample::Counterexample;
@@ -180,7 +181,11 @@ impl Search {
             sentences.push("The search was stopped.".to_owned());
         }
         sentences.extend(counterexample.as_ref().map(|found| found.sentence.clone()));
-        if !is_early {
+        if !is_early && coverage.allows_loss() {
+            let schedules = counted(coverage.schedules, "schedule");
+            sentences.push(format!("This design can lose a write, although {schedules} didn't show it."));
+            sentences.extend(coverage.bound_sentence());
+        } else if !is_early {
             sentences.push(coverage.nothing_found(&explorer.allowed_goals));
             if explorer.origin.has_only_loads {
                 sentences.extend(coverage.small_cases());
