@@ -3,7 +3,7 @@
 use replicarium_session::analysis::{BackupChange, RemedyChange};
 
 use super::texts::{lines, run_text};
-use super::{changes, remedy};
+use super::{changes, explained, kinds, remedy};
 
 #[test]
 fn a_broken_backup_calls_for_a_second_one() {
@@ -94,4 +94,57 @@ fn a_second_copy_leaves_the_first_in_place_under_every_protocol() {
             assert!(copies.iter().any(|(holder, _)| holder.to_string() == server), "{protocol}, {server}: {copies:?}");
         }
     }
+}
+
+#[test]
+fn a_setting_that_moves_the_write_away_from_the_faults_is_no_remedy() {
+    let session = run_text(
+        "until = '4 s'
+        protocol.name = 'multi-primary'
+        files = [{ name = 'doc', text = 'tea' }]
+        at = [
+          { time = '0.5 s', cut = ['S1', 'S2'] },
+          { time = '1 s', write = { file = 'doc', text = 'x', via = 'S2' } },
+          { time = '1.002 s', cut = ['S2', 'S3'] },
+          { time = '1.5 s', kill = 'S2' },
+          { time = '2 s', heal_all = true },
+        ]",
+    );
+    assert_eq!(changes(&session, "doc"), []);
+}
+
+#[test]
+fn a_remedy_for_one_file_does_not_repeat_the_deletion_of_another() {
+    let session = run_text(
+        "until = '5 s'
+        files = [{ name = 'grades', text = '1' }, { name = 'roster', text = '1' }]
+        backups = [{ name = 'nightly', every = '24 h' }]
+        at = [
+          { time = '1 s', write = { file = 'grades', text = '2' } },
+          { time = '1.5 s', write = { file = 'roster', text = '2' } },
+          { time = '2 s', delete = 'grades' },
+          { time = '3 s', restore = 'nightly' },
+        ]",
+    );
+    assert_eq!(changes(&session, "roster"), []);
+    let found = explained(&session, "grades");
+    assert_eq!(kinds(&session, &found), ["UpdateAnswered", "OperationDone", "OperationStarted", "RestoreStarted"]);
+    assert_eq!(found.steps[2].sentence, "C1 asks to delete grades.");
+}
+
+#[test]
+fn a_write_that_is_restored_under_another_number_is_reported_as_saved() {
+    let session = run_text(
+        "until = '6 s'
+        files = [{ name = 'grades', text = '1' }]
+        backups = [{ name = 'local', every = '500 ms', server = 'S1' }]
+        at = [
+          { time = '1 s', write = { file = 'grades', text = '2' } },
+          { time = '2 s', kill = ['S1', 'S2', 'S3'] },
+          { time = '2.5 s', restart = ['S1', 'S2', 'S3'] },
+          { time = '3 s', restore = 'local' },
+        ]",
+    );
+    let evidence = remedy(&session, "grades").remedy.expect("an off-site backup has the write").evidence.sentence;
+    assert!(evidence.contains("The write that was v2 is not lost"), "{evidence}");
 }

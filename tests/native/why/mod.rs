@@ -5,6 +5,7 @@ mod adjustable;
 mod cases;
 mod causes;
 mod chain;
+mod context;
 mod deletion;
 mod fixes;
 mod incidents;

@@ -258,8 +258,12 @@ impl Assessor<'_> {
             Some(_) => say![claim, "failover is manual and no operator", has, " promoted a server"],
             None => say!["there", (" is", " was"), " no other server"],
         };
+        let has_failover_begun = self.cluster.waits_for_operator(group) || self.cluster.is_electing(group);
         let why = if !roles.is_appointed {
             say!["no candidate", has, " won the votes of a majority"]
+        } else if stopped.is_some() && self.cluster.policy().failover == Failover::Manual && !has_failover_begun {
+            // A working coordinator would not choose a leader either.
+            manual(Claim::FailoverIsManual)
         } else if !self.cluster.has_coordinator_majority() {
             say![self.coordinator_outage(), " and ", ("can't", "could not"), " choose a new ", role]
         } else if self.cluster.is_coordinator_split() {
@@ -272,8 +276,6 @@ impl Assessor<'_> {
             say!["no instance of the service", has, " replied to the coordinator"]
         } else if self.cluster.is_electing(group) {
             say!["too few up-to-date servers ", ("have", "had"), " replied for the coordinator to choose a new ", role]
-        } else if stopped.is_some() && self.cluster.policy().failover == Failover::Manual {
-            manual(Claim::FailoverIsManual)
         } else if stopped.is_some() && !self.cluster.coordinators.have_quorum(self.cluster.policy().suspicion_quorum) {
             say!["too few nodes of the coordinator ", ("are", "were"), " running to reach their quorum"]
         } else if stopped.is_some() && !status.leader.is_some_and(is_suspected) {

@@ -1,5 +1,6 @@
-//! What must hold in every run with a fix, whichever trouble it is for: the file is there, and the visitors get pages.
+//! What must hold in every run with a fix, whichever trouble it is for: it costs no file, and the visitors get pages.
 
+use replicarium_engine::check::LostWrite;
 use replicarium_engine::world::{Command, World};
 
 use super::Design;
@@ -7,8 +8,10 @@ use crate::analysis::experiment::settling::Settling;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Requirements {
-    /// The file that must not be deleted. None if its clients wanted that.
-    file: Option<String>,
+    /// The files that must not be deleted: all but those that their clients wanted to delete.
+    present: Vec<String>,
+    /// The files that lose no acknowledged write without the fix.
+    intact: Vec<String>,
     /// The service that the fix is for, and those that work without it.
     services: Vec<String>,
 }
@@ -17,27 +20,31 @@ impl Requirements {
     /// `unfixed` is the world without the fix.
     pub(crate) fn new(design: &Design, unfixed: &World) -> Self {
         let is_required = |name: &&str| design.service.as_deref() == Some(*name) || serving(unfixed, name).is_some();
-        let has_lost_deletion = unfixed.files().any(|file| {
-            unfixed.file_name(file) == design.file && unfixed.lost_write(file).is_some_and(|lost| lost.deletes)
-        });
-        let should_be_gone = is_deleted(unfixed, &design.file) || has_lost_deletion || ends_with_deletion(design);
+        let should_be_gone = |name: &str| {
+            is_deleted(unfixed, name)
+                || lost_write(unfixed, name).is_some_and(|lost| lost.deletes)
+                || ends_with_deletion(design, name)
+        };
+        let files = || unfixed.files().map(|file| unfixed.file_name(file));
         Self {
-            file: (!should_be_gone).then(|| design.file.clone()),
+            present: files().filter(|name| !should_be_gone(name)).map(str::to_owned).collect(),
+            intact: files().filter(|name| lost_write(unfixed, name).is_none()).map(str::to_owned).collect(),
             services: unfixed.service_names().filter(is_required).map(str::to_owned).collect(),
         }
     }
 
     pub(crate) fn are_met(&self, fixed: &World) -> bool {
-        self.file.as_ref().is_none_or(|file| !is_deleted(fixed, file))
+        self.present.iter().all(|name| !is_deleted(fixed, name))
+            && self.intact.iter().all(|name| lost_write(fixed, name).is_none())
             && self.services.iter().all(|name| serving(fixed, name).is_some())
     }
 }
 
 /// Whether the file was deleted, and neither written nor restored afterwards.
-fn ends_with_deletion(design: &Design) -> bool {
+fn ends_with_deletion(design: &Design, name: &str) -> bool {
     let deletes = |command: &Command| match &*command.plain() {
-        Command::Delete { file } if *file == design.file => Some(true),
-        Command::Write { file, .. } if *file == design.file => Some(false),
+        Command::Delete { file } if file == name => Some(true),
+        Command::Write { file, .. } if file == name => Some(false),
         Command::Restore { .. } | Command::RestoreFile { .. } => Some(false),
         _ => None,
     };
@@ -47,8 +54,11 @@ fn ends_with_deletion(design: &Design) -> bool {
 }
 
 fn is_deleted(world: &World, name: &str) -> bool {
-    let file = world.files().find(|file| world.file_name(*file) == name);
-    file.and_then(|file| world.acknowledged(file)).is_some_and(|last| last.deletes)
+    world.written_file(name).and_then(|file| world.acknowledged(file)).is_some_and(|last| last.deletes)
+}
+
+fn lost_write(world: &World, name: &str) -> Option<LostWrite> {
+    world.lost_write(world.written_file(name)?)
 }
 
 /// The world once every visitor of a service gets a page: now, or when the cluster has settled. None if that takes an

@@ -59,6 +59,7 @@ impl<'a> Steps<'a> {
     /// trouble is called.
     pub(super) fn attribute(&mut self, attribution: &Attribution, noun: &'static str) -> Option<Causes> {
         self.meanings.retain(|event, _| !attribution.irrelevant.contains(event));
+        self.mention_removed_crashes(attribution, noun);
         let actions: Vec<EventId> =
             attribution.necessary_actions().filter(|action| !self.has_request(*action)).collect();
         for action in &actions {
@@ -69,6 +70,21 @@ impl<'a> Steps<'a> {
             self.explain(event, say!["Other faults in this run could take its place."]);
         }
         attribution.causes(noun, actions)
+    }
+
+    /// Otherwise the effect of a crash that the trouble doesn't need would come out of nowhere.
+    fn mention_removed_crashes(&mut self, attribution: &Attribution, noun: &'static str) {
+        let events = self.session.events();
+        for (step, meanings) in &mut self.meanings {
+            let cause = events.find(*step).and_then(|event| event.cause);
+            let removed = cause.filter(|cause| attribution.irrelevant.contains(cause));
+            if let Some(fault) = removed.and_then(|fault| events.find(fault))
+                && let EventKind::ServerCrashed { server, .. } = fault.kind
+            {
+                let sentence = format!("{server} had crashed, but the {noun} also happens without that crash.");
+                meanings.push(Statement::quote(sentence));
+            }
+        }
     }
 
     /// Whether an event starts a request that a step is already about.

@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use super::Trouble;
 use super::symptom::Symptom;
+use super::troubles::loss::Lost;
 use super::troubles::row_of;
 use super::troubles::service::failed_calls;
 use crate::analysis::remedy::serving;
@@ -108,7 +109,14 @@ impl Goal {
                 state(&row)
             ));
         }
-        Some(format!("With this change, {} is {}. {}{caveat}", row.name, state(&row), row.reason))
+        let is_restored = !session.world.recoveries().is_empty();
+        let renumbered = match &self.symptom {
+            Symptom::Lost(Lost::Acknowledged(Some(lost))) if is_restored && row.acknowledged != Some(lost.version) => {
+                format!(" The write that was {} is not lost, but a restore assigns new version numbers.", lost.version)
+            }
+            _ => String::new(),
+        };
+        Some(format!("With this change, {} is {}.{renumbered} {}{caveat}", row.name, state(&row), row.reason))
     }
 
     /// Whether the trouble comes back in a variation of the run. Under another seed, a workload may write the file

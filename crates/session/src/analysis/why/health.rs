@@ -4,7 +4,7 @@ use replicarium_consistency::{Answer, Level};
 use replicarium_engine::text::shortened;
 use replicarium_engine::world::ledger::Verdict;
 
-use super::troubles::row_of;
+use super::troubles::{restorable_after_deletion, row_of};
 use crate::session::Session;
 
 const NOT_EXAMINED: &str = "Earlier failures and other faults were not examined.";
@@ -24,8 +24,9 @@ impl Session {
         });
         let name_shown = shortened(name);
         let answer = match concern {
-            _ if row.is_some_and(|row| row.verdict == Verdict::Deleted) => {
-                format!("Nothing is wrong with {name_shown} now. A client deleted it.")
+            _ if let Some(row) = row.as_ref().filter(|row| row.verdict == Verdict::Deleted) => {
+                let restorable = restorable_after_deletion(&self.world, row.file).unwrap_or_default();
+                format!("Nothing is wrong with {name_shown} now. A client deleted it.{restorable}")
             }
             Some(concern) => format!("{concern} Nothing else is wrong with it now."),
             None => format!("Nothing is wrong with {name_shown} now."),

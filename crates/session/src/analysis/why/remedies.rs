@@ -275,8 +275,11 @@ impl Remedies {
             confirmation: outcome.session.named(self.failure.confirmation(&layout)),
         };
         let mut variations = self.failure.variations(&layout);
-        if self.is_reproducible.is_none() && fix.is_speculative() {
-            variations.splice(0..0, self.failure.controls(&layout));
+        if fix.is_speculative() {
+            variations.extend(self.failure.rotations());
+            if self.is_reproducible.is_none() {
+                variations.splice(0..0, self.failure.controls(&layout));
+            }
         }
         variations.reverse();
         // A setting that refuses every write, even without a fault, is no remedy.
@@ -303,8 +306,9 @@ impl Remedies {
             return false;
         }
         // Another seed gives the workload other requests, so its counts can't be compared.
+        let is_comparable = variation.seed == self.seed && variation.rotation == 0;
         let remedy = &mut confirming.remedy;
-        if !remedy.withholds && variation.seed == self.seed && Told::cost(self.responses, responses()).is_some() {
+        if !remedy.withholds && is_comparable && Told::cost(self.responses, responses()).is_some() {
             remedy.withholds = true;
             let cost = "failed requests when the faults also hit the added servers or copies";
             remedy.sentence = remedy.fix.advice(Some(cost));

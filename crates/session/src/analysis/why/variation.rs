@@ -7,6 +7,8 @@
 //!   of a cluster's only server are not copied.
 //! - A primary that was cut off from all replicas is cut off from added copies too. A change that moves a copy away from
 //!   the faults is no remedy.
+//! - Where any server accepts writes, a setting can move a write away from the faults. So a setting that the protocol
+//!   doesn't recommend must prevent a loss with each server in each role.
 //! - A node that was cut off from the only coordinator node is cut off from all three.
 //! - If no write of the file is acknowledged with the change, one must be in a run without faults.
 //!
@@ -15,7 +17,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use replicarium_engine::replication::Timing;
+use replicarium_engine::replication::{Property, Timing};
 use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId, Span, Time, ZoneId};
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
@@ -59,6 +61,8 @@ pub(super) struct Variation {
     pub(super) has_change: bool,
     /// The server that was elected in this run, once that is known. It gets the faults of the original leader.
     pub(super) leader: Option<ServerId>,
+    /// Each command goes to the server so many places after its own.
+    pub(super) rotation: usize,
 }
 
 /// The failure of the original run.
@@ -84,6 +88,8 @@ pub(super) struct OriginalFailure {
     onset: Span,
     /// The servers that held the file, unless it is on every server.
     holders: Vec<ServerId>,
+    /// Whether every server of the file accepts writes.
+    has_equal_members: bool,
     trouble: Trouble,
 }
 
@@ -125,6 +131,7 @@ impl OriginalFailure {
         let after_first =
             if explanation.trouble.is_loss() { None } else { first_fault.map(|at| at + Span::from_micros(1)) };
         let onset = onset(session, explanation);
+        let group = session.world.group_named(&explanation.file);
         Self {
             onset,
             seed: session.seed(),
@@ -144,6 +151,8 @@ impl OriginalFailure {
                 copies.map(usize::from).or(own_count(session, &explanation.file)).unwrap_or(0),
                 onset,
             ),
+            has_equal_members: group
+                .is_some_and(|group| session.world.description(group).has(Property::AnyMemberServes)),
             trouble: explanation.trouble,
         }
     }
@@ -189,6 +198,13 @@ impl OriginalFailure {
         reseeded.map(|variation| Variation { has_change: false, ..variation })
     }
 
+    /// The original run with each other server in the role of the one that lost a write.
+    pub(super) fn rotations(&self) -> impl Iterator<Item = Variation> {
+        let servers =
+            if self.has_equal_members && self.is_loss_to_faults(&self.commands) { self.zones.len() } else { 0 };
+        (1..servers).map(|rotation| Variation { rotation, ..self.original() })
+    }
+
     /// The original run without its faults.
     pub(super) fn healthy(&self) -> Variation {
         Variation { has_faults: false, ..self.original() }
@@ -201,12 +217,14 @@ impl OriginalFailure {
         for timed in commands.iter_mut().filter(|timed| self.delayed_from.is_some_and(|at| timed.at >= at)) {
             timed.at = timed.at + variation.delay;
         }
-        if let Some((old, new)) = self.leader.zip(variation.leader) {
-            let zones = zone_of(&self.zones, old).zip(zone_of(&self.zones, new));
-            let servers = permutation([(old.into(), new.into())].into_iter());
-            let zones = permutation(zones.into_iter());
-            commands = moved(commands, &servers, &zones);
-        }
+        let ids = (1..).map(ServerId).take(self.zones.len());
+        let moves: Vec<(ServerId, ServerId)> = match self.leader.zip(variation.leader) {
+            Some(leaders) => vec![leaders],
+            None => ids.clone().zip(ids.cycle().skip(variation.rotation)).collect(),
+        };
+        let zones = moves.iter().filter_map(|(old, new)| zone_of(&self.zones, *old).zip(zone_of(&self.zones, *new)));
+        let servers = moves.iter().map(|(old, new)| (NodeId::Server(*old), NodeId::Server(*new)));
+        commands = moved(commands, &permutation(servers), &permutation(zones));
         if !variation.has_change {
             return commands;
         }
@@ -265,7 +283,7 @@ impl OriginalFailure {
 
     /// The original run, with the faults aimed at what a change adds.
     pub(super) fn original(&self) -> Variation {
-        Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, has_change: true, leader: None }
+        Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, has_change: true, leader: None, rotation: 0 }
     }
 
     /// How a change with this layout was tested, as a sentence.

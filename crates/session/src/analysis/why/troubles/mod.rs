@@ -14,6 +14,8 @@ pub(super) mod probed;
 pub(in crate::analysis) mod service;
 
 use replicarium_engine::check::Statement;
+use replicarium_engine::say;
+use replicarium_engine::sim::FileId;
 use replicarium_engine::world::World;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 
@@ -63,6 +65,12 @@ pub(in crate::analysis) struct Sought {
 
 pub(super) fn row_of(world: &World, name: &str) -> Option<LedgerRow> {
     world.files().find(|file| world.file_name(*file) == name).map(|file| world.ledger_row(file))
+}
+
+/// A further sentence that names the restore that undoes a file's deletion. No setting can prevent one.
+pub(super) fn restorable_after_deletion(world: &World, file: FileId) -> Option<String> {
+    world.acknowledged(file).filter(|last| last.deletes)?;
+    Some(say![" ", world.restorable(file)?, "."].to_string())
 }
 
 fn is_readable(row: &LedgerRow) -> bool {
