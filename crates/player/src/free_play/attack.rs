@@ -7,6 +7,7 @@ use std::rc::Rc;
 use replicarium_session::Session;
 use replicarium_session::analysis::Progress;
 use replicarium_table::Table;
+use replicarium_table::advice::Situation;
 use replicarium_table::claim::{AttackFact, TableClaim};
 use replicarium_table::grid::{Grid, is_drawn, view_without_traffic};
 use replicarium_table::monitor::Monitor;
@@ -116,9 +117,10 @@ impl AttackRun {
         [fact].into_iter().chain(stoppage.map(AttackFact::WouldStop)).map(TableClaim::Attack).collect()
     }
 
-    /// Whether the attack has not begun, because a service needs help first.
-    pub(super) fn awaits_repair(&self) -> bool {
-        matches!(self.phase, Phase::NothingFound { fact: AttackFact::InTrouble { .. }, .. })
+    /// The offer that helps a service, if its trouble has kept the attack from beginning.
+    pub(super) fn cure(&self, situation: &Situation<'_>, later: Option<LaterSteps>) -> Option<Advice> {
+        let Phase::NothingFound { fact: AttackFact::InTrouble { .. }, .. } = self.phase else { return None };
+        (later?.advice)(situation).filter(|cure| cure.offer.is_some())
     }
 
     pub(super) fn advice(&self) -> Advice {

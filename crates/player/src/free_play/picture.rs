@@ -91,11 +91,7 @@ impl FreePlay {
         let experiment_advice = match &self.mode {
             Mode::OwnCluster => None,
             Mode::Trials(run) => run.advice(&situation),
-            Mode::Attack(run) if run.awaits_repair() => {
-                let cure = self.later.and_then(|later| (later.advice)(&situation));
-                Some(cure.filter(|cure| cure.offer.is_some()).unwrap_or_else(|| run.advice()))
-            }
-            Mode::Attack(run) => Some(run.advice()),
+            Mode::Attack(run) => Some(run.cure(&situation, self.later).unwrap_or_else(|| run.advice())),
             Mode::KillTest(_) => step_advice.clone(),
             Mode::Acks(trial) => Some(trial.advice()),
         };
