@@ -30,6 +30,7 @@ use crate::parallel;
 use crate::player::Environment;
 use crate::player::clicks::{Click, ClickGuard};
 use crate::player::dialog::Dialog;
+use crate::player::free_play::attack_controls;
 use crate::player::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage};
 
 const ACTIONS: usize = 24;
@@ -430,6 +431,11 @@ impl RandomVisitor {
             self.tab.try_offer()?;
             if free_play.shows_attack() {
                 self.tab.fork().follow_attack()?;
+                // Few actions meet an attack, so a copy of the tab presses each of its controls.
+                for Control { id, message, .. } in attack_controls(free_play) {
+                    self.pressed.insert(id);
+                    self.tab.fork().press(message)?;
+                }
             }
             let commands: Vec<Command> = given(free_play.session()).cloned().collect();
             if std::mem::replace(&mut finished_from, commands) != finished_from {
