@@ -10,7 +10,6 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_stage::scene::short_text;
 use replicarium_table::Overview;
-use replicarium_table::advice::Step;
 use replicarium_table::grid::request::ADD_SERVER;
 use replicarium_table::website::MANY;
 
@@ -20,6 +19,7 @@ use super::website::without_guide;
 use super::{S1, S2, S3};
 use crate::action::Action;
 use crate::free_play::guide::Topic;
+use crate::free_play::step::{Step, TableStep};
 use crate::overview::Narrated as _;
 use crate::player::message::{FreePlayMessage, Message, RunMessage, SearchMessage};
 
@@ -161,7 +161,8 @@ fn the_captions_of_eight_servers_with_long_names_fit() {
                 5 => Message::Run(RunMessage::Act(Action::WriteFile(file, Content::new(b"Changed")))),
                 6 => SearchMessage::Begin.into(),
                 _ => {
-                    let step = visitor.advice().offer.clone().map_or(Step::BackUp, |offer| offer.step);
+                    let step =
+                        visitor.advice().offer.clone().map_or(Step::Table(TableStep::BackUp), |offer| offer.step);
                     FreePlayMessage::Follow(step).into()
                 }
             });

@@ -2,7 +2,6 @@
 
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::Command;
-use replicarium_table::advice::Step;
 use replicarium_table::backup::RestorePreview;
 use replicarium_table::claim::{FileFact, TableClaim};
 use replicarium_table::grid::ADDED_FILES_LIMIT;
@@ -12,6 +11,7 @@ use replicarium_table::grid::row::{CellState, Flaw, Status};
 use super::visitor::{FRAME_MS, Visitor};
 use super::{S1, S2, S3, S4};
 use crate::action::{Action, new_file};
+use crate::free_play::step::{Step, TableStep};
 use crate::player::dialog::Sheet;
 use crate::player::free_play::OUTDATED;
 use crate::player::message::{Message, RunMessage};
@@ -195,7 +195,7 @@ fn a_replay_names_the_files_that_an_action_would_discard() {
     let claims = |visitor: &Visitor| visitor.free_play().picture().claims.clone();
     assert_eq!(claims(&visitor), claims(&Visitor::after_opening()), "it begins with the first picture");
     assert!(visitor.advice().text.ends_with("including your writes of mine.txt."));
-    assert_eq!(visitor.advice().offer.as_ref().map(|offer| &offer.step), Some(&Step::BackToNow));
+    assert_eq!(visitor.advice().offer.as_ref().map(|offer| &offer.step), Some(&Step::Table(TableStep::BackToNow)));
 }
 
 #[test]
@@ -270,7 +270,7 @@ fn the_offer_to_restore_stays_while_another_file_is_copied() {
     visitor.wait_until(|visitor| {
         assert_eq!(
             visitor.advice().offer.as_ref().map(|offer| &offer.step),
-            Some(&Step::Restore(visitor.row("notes.txt").file))
+            Some(&Step::Table(TableStep::Restore(visitor.row("notes.txt").file)))
         );
         visitor.row("draft.txt").holders.len() == 2
     });
@@ -303,7 +303,7 @@ fn no_rescue_is_offered_for_a_file_whose_latest_version_was_already_lost() {
         visitor.wait();
     }
     assert_eq!(visitor.row("notes.txt").status, Status::Lost);
-    assert!(matches!(visitor.advice().offer.as_ref().unwrap().step, Step::Give(_)));
+    assert!(matches!(visitor.advice().offer.as_ref().unwrap().step, Step::Table(TableStep::Give(_))));
 }
 
 #[test]
