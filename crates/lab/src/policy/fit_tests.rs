@@ -67,6 +67,13 @@ fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refus
         let message = "a protocol without a leader chooses its servers; give the file a tier";
         return Some(("files[1].servers".to_owned(), message.to_owned()));
     }
+    let hosted = settings.coordinator_servers.len();
+    if key == "cluster.coordinators" && value.parse::<usize>().unwrap() < hosted {
+        return Some((
+            key.to_owned(),
+            format!("expected at least {hosted}, because coordinator_servers names that many"),
+        ));
+    }
     let rule = |name: &str| {
         let asked = format!("protocol.{name}");
         if asked == key { value.to_owned() } else { reading::value(&asked, &settings).value }
