@@ -45,7 +45,7 @@ pub fn begin(project: &Project) -> Result<()> {
     files::write(&site.join(&styles_name), styles)?;
     let source = files::read_text(&project.root().join("index.html"))?;
     let page: String = source.split_inclusive('\n').filter(|line| !line.contains("data-trunk")).collect();
-    let page = inline(&sources, &page, &mut Vec::new())?;
+    let page = without_comment_lines(&inline(&sources, &page, &mut Vec::new())?);
     files::write(&site.join("index.html"), page.replace("./lab.css", &format!("./{styles_name}")))?;
     stories::write_previews(project.root(), &site)?;
     for path in ARTICLES.into_iter().chain(["index.html"]) {
@@ -164,6 +164,14 @@ fn inline(folder: &Path, text: &str, known: &mut Vec<PathBuf>) -> Result<String>
     text.split_inclusive('\n').map(inlined).collect()
 }
 
+/// Every visitor waits for `index.html`, in which the one-line comments of the scripts and styles would be a tenth.
+fn without_comment_lines(text: &str) -> String {
+    let is_comment = |line: &str| {
+        line.starts_with("//") || (line.starts_with("/*") && matches!(line.split_once("*/"), Some((_, ""))))
+    };
+    text.split_inclusive('\n').filter(|line| !is_comment(line.trim())).collect()
+}
+
 /// The name of the constant, and that of the file.
 fn imported_font(line: &str) -> Option<(&str, &str)> {
     let (constant, name) = line.strip_prefix("import ")?.trim_end().strip_suffix("\";")?.split_once(" from \"")?;
@@ -186,6 +194,12 @@ mod tests {
         );
         let error = inline(folder.path(), "@import \"./none.css\";\n", &mut Vec::new()).unwrap_err();
         assert!(error.to_string().contains("none.css can't be read"), "{error}");
+    }
+
+    #[test]
+    fn only_lines_that_are_a_whole_comment_are_dropped() {
+        let code = "/** @type {A} */ (a).b(); /* c */\n/*\n d\n */\n* { margin: 0 }\nf(\"https://e\");\n";
+        assert_eq!(without_comment_lines(&format!("  // a\n{code}/* b */\n")), code);
     }
 
     #[test]
