@@ -1,6 +1,6 @@
 // Downloads and starts the program of the view that `route.js` chose, and shows the progress in a card.
 
-import { hasSavedRun, showPlaceholder } from "./placeholder/placeholder.js";
+import { showPlaceholder } from "./placeholder/placeholder.js";
 import { keepFocus } from "./site/focus.js";
 import { showCourseHeading, showHeading } from "./site/heading.js";
 import { unlessLeaving } from "./site/leaving.js";
@@ -31,7 +31,7 @@ const program = /** @type {HTMLMetaElement} */ (
 );
 const front = /** @type {HTMLElement} */ (document.querySelector("#front"));
 const placeholderHost = /** @type {HTMLElement} */ (document.querySelector("#placeholder"));
-const placeholder = isLab || location.hash || hasSavedRun() ? undefined : showPlaceholder(placeholderHost);
+const placeholder = isLab ? undefined : showPlaceholder(placeholderHost);
 if (!placeholder) {
   placeholderHost.remove();
 }
@@ -144,6 +144,7 @@ if (isLab) {
 } else {
   const card = /** @type {HTMLElement} */ (statusLine.parentElement);
   showHeading(card);
+  addEventListener("hashchange", () => showHeading(card));
   front.append(card);
   document.querySelector("#app")?.remove();
 }

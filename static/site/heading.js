@@ -15,6 +15,7 @@ const HEADINGS = [
  */
 export function showHeading(card) {
   const heading = HEADINGS.find(([route]) => route.test(location.hash))?.[1];
+  card.querySelector("h1")?.remove();
   if (heading) {
     card.prepend(Object.assign(document.createElement("h1"), { textContent: heading }));
   }

@@ -28,7 +28,7 @@ use clap::{Parser, Subcommand, ValueEnum};
 
 use crate::bench::bench_page;
 use crate::build::{Mode, manual, notices, npm, scorm, sizes, trunk};
-use crate::pictures::{animation, screenshots, shots};
+use crate::pictures::{animation, placeholder, screenshots, shots};
 use crate::project::{Project, SiteUse};
 use crate::setup::Need;
 use crate::test::selection::Selection;
@@ -177,6 +177,8 @@ enum Task {
     Notices,
     /// Record the README's animation of the front page.
     Animation,
+    /// Record the pictures that the page shows while it loads, into `static/placeholder/pictures/`.
+    Placeholder,
     /// Take the manual's screenshots again, into `docs/pictures/`.
     Screenshots,
     /// Save pictures of each view into a folder, to review a change.
@@ -270,6 +272,7 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Check { javascript } => check::check(&project, javascript),
         Task::Notices => notices::update(&project).map(|()| true)?,
         Task::Animation => animation::record(&project).map(|()| true)?,
+        Task::Placeholder => placeholder::record(&project).map(|()| true)?,
         Task::Screenshots => screenshots::take(&project).map(|()| true)?,
         Task::Shots { out } => shots::shots(&project, &out)?,
     };

@@ -1,6 +1,7 @@
 //! Pictures of the built site.
 
 pub mod animation;
+pub mod placeholder;
 pub mod screenshots;
 mod script;
 pub mod shots;

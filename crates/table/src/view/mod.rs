@@ -1,6 +1,6 @@
 //! The one view of the table. Its [`Controls`] say what may be pressed.
 //!
-//! `static/placeholder/placeholder.html` has the same markup for the first screen, and the same styles.
+//! After a change to the markup of a guide's first screen, `cargo xtask placeholder` records it again.
 
 mod add_part;
 mod additions;
