@@ -1,4 +1,4 @@
-// Measures a first visit to each main page on a slow line: how long it takes, and what it downloads until it can be used.
+// Measures a first visit to each main page on a slow line: how long its first answer takes, and the time and the download until it can be used.
 
 const SLOW = { offline: false, latency: 150, downloadThroughput: 1_600_000 / 8, uploadThroughput: 750_000 / 8 };
 const RUNS = 3;
@@ -6,8 +6,8 @@ const RUNS = 3;
 export const BLOG = '<!doctype html><h1>A blog</h1><script type="module" src="figure/figure.js"></script><replicarium-figure scenario="split-brain"></replicarium-figure>';
 
 /**
- * @typedef {{ name: string, path: string, use: (page: any) => Promise<unknown>, kilobytes: number }} Visit
- * @typedef {{ paint: number, usable: number, kilobytes: number, requests: number }} Cost
+ * @typedef {{ name: string, path: string, answer?: (page: any) => Promise<unknown>, use: (page: any) => Promise<unknown>, kilobytes: number }} Visit
+ * @typedef {{ paint: number, answer: number, usable: number, kilobytes: number, requests: number }} Cost
  */
 
 /** Each has what a visitor does first in a page of Playwright, and the aim for its download. @type {Visit[]} */
@@ -16,9 +16,12 @@ const VISITS = [
     name: "front page",
     path: "",
     kilobytes: 1_050,
-    // The placeholder takes the click, and the program answers it.
-    async use(page) {
+    async answer(page) {
       await page.locator("#placeholder [data-for=button-S1]").click();
+      await page.locator("#placeholder [data-for=caption]").getByText("draft.txt is lost").waitFor();
+    },
+    async use(page) {
+      await page.locator("#placeholder").waitFor({ state: "detached" });
       await page.locator("#front").getByTestId("caption").getByText("draft.txt is lost").waitFor();
     },
   },
@@ -44,13 +47,15 @@ const VISITS = [
  * @param {boolean} isSlow
  * @returns {Promise<Cost>}
  */
-async function measure(browser, address, { path, use }, isSlow) {
+async function measure(browser, address, { path, answer, use }, isSlow) {
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 }, serviceWorkers: "block" });
   page.setDefaultTimeout(120_000);
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Network.enable");
   await devtools.send("Network.emulateNetworkConditions", isSlow ? SLOW : { ...SLOW, downloadThroughput: 20_000_000 });
   await page.goto(address + path, { waitUntil: "commit" });
+  await answer?.(page);
+  const answeredMs = await page.evaluate("performance.now()");
   await use(page);
   const cost = await page.evaluate(`{
     const downloads = ["navigation", "resource"].flatMap((type) => performance.getEntriesByType(type));
@@ -59,7 +64,7 @@ async function measure(browser, address, { path, use }, isSlow) {
     ({ paint, usable: performance.now(), kilobytes: bytes / 1_000, requests: downloads.length });
   }`);
   await page.close();
-  return cost;
+  return { ...cost, answer: answeredMs };
 }
 
 /**
@@ -78,6 +83,9 @@ export async function printFirstVisits(browser, address) {
     }
     const median = (/** @type {keyof Cost} */ key) => costs.map((cost) => cost[key]).sort((a, b) => a - b)[Math.floor(RUNS / 2)].toFixed(0);
     console.log(`figure: ${visit.name} at 1.6 Mbit/s, first paint = ${median("paint")} ms (at most 1000)`);
+    if (visit.answer) {
+      console.log(`figure: ${visit.name} at 1.6 Mbit/s, answer to the first click = ${median("answer")} ms (at most 1000)`);
+    }
     console.log(`figure: ${visit.name} at 1.6 Mbit/s, usable = ${median("usable")} ms`);
     console.log(`figure: ${visit.name}, download = ${median("kilobytes")} kB (at most ${visit.kilobytes})`);
     console.log(`figure: ${visit.name}, requests = ${median("requests")} GET (at most 20)`);
