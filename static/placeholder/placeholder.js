@@ -9,10 +9,11 @@ const SCROLLING = [".player", ".table"];
 /** Not every phone counts taps. `crates/player/src/player/clicks.rs` has the same limit. */
 const DOUBLE_TAP_MS = 400;
 
-/** Whether the tab has kept a run for this address, which no recorded picture shows. */
+/** Whether the tab has kept anything for this address, such as a run or a skipped guide. No recorded picture shows that. */
 function hasSavedRun() {
   try {
-    return ["", "-overflow"].some((suffix) => sessionStorage.getItem(`replicarium-free-play${location.hash}${suffix}`) !== null);
+    const prefix = `replicarium-free-play${location.hash}`;
+    return Object.keys(sessionStorage).some((key) => key === prefix || key.startsWith(`${prefix}-`));
   } catch {
     return false;
   }

@@ -136,7 +136,7 @@ test("no picture is shown after another action, for another address or for a sav
   await page.evaluate(() => (location.hash = "#/examples"));
   await page.getByRole("heading", { name: "Examples" }).waitFor();
   assert.equal(await placeholder.count(), 0);
-  for (const [fragment, key] of [["#/database", "unrelated"], ["", "replicarium-free-play"], ["#/website", "replicarium-free-play#/website-overflow"]]) {
+  for (const [fragment, key] of [["#/database", "unrelated"], ["", "replicarium-free-play"], ["", "replicarium-free-play-guide"], ["#/website", "replicarium-free-play#/website-overflow"]]) {
     await page.goto(`${origin}/blank`);
     await page.evaluate((name) => sessionStorage.setItem(name, "a run"), key);
     await page.goto(`${origin}/${fragment}`);

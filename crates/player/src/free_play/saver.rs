@@ -21,7 +21,7 @@ const KEPT: &str = "-kept";
 const BEFORE_CHECKSUM: char = '_';
 /// In the ID of a record whose steps of *Undo* lead to other records. Only the tab that still keeps those gets such steps.
 const LEADS_TO_OTHERS: char = '+';
-/// The ID of a record that has more than the tab's texts. `static/placeholder/placeholder.js` knows this key too.
+/// The ID of a record that has more than the tab's texts.
 const OVERFLOW: &str = "-overflow";
 
 /// The records that all tabs share.
