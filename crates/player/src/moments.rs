@@ -39,7 +39,7 @@ pub fn moments(session: &Session, until: Time) -> Vec<Moment> {
         );
         let acked_at = ack.as_ref().map_or(Time::ZERO, |event| event.at);
         let sentence = ack.map(|event| {
-            narrator.text_with_texts(&in_plain_words(&session.sentence(&event), &session.view()), &session)
+            narrator.write_names().with_labels(&in_plain_words(&session.sentence(&event), &session.view()), &session)
         });
         narrator.read(&session);
         let is_beat = narrator.number() != number;
@@ -55,5 +55,5 @@ pub fn moments(session: &Session, until: Time) -> Vec<Moment> {
 /// A text about a run in the words of its captions: writes are named by their texts, and clients as on the stage.
 #[must_use]
 pub fn in_caption_words(text: &str, session: &Session) -> String {
-    Narrator::new(session).text_with_texts(&in_plain_words(text, &session.view()), session)
+    Narrator::new(session).write_names().with_labels(&in_plain_words(text, &session.view()), session)
 }

@@ -8,7 +8,7 @@ use replicarium_table::advice::remedy::Recommendation;
 use replicarium_table::verdicts::Verdicts;
 
 use crate::action::is_service;
-use crate::story::{Beat, caption, service_troubles};
+use crate::story::{Beat, WriteNames, caption, service_troubles};
 
 /// What is true of a run now, and what to try.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub struct Hint {
 pub fn hint(session: &Session, view: &View, verdicts: &Verdicts) -> Hint {
     let state = match outage(session, view) {
         Some(outage) => format!("{outage} {}", service_troubles(session, verdicts).text()).trim_end().to_owned(),
-        None => caption(&Beat::Summary, session, view, verdicts).text(),
+        None => caption(&Beat::Summary, session, view, verdicts, &WriteNames::default()).text(),
     };
     let urgent = remedy::service_recommendation(verdicts).or_else(|| remedy::most_urgent(session, view));
     if let Some(Recommendation { reason, label, command }) = urgent {

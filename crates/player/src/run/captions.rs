@@ -30,7 +30,7 @@ impl Run {
                 Beat::Opening if self.has_left_story => &Beat::Summary,
                 beat => beat,
             };
-            self.narrator.with_texts(caption(beat, &self.session, &self.view, &self.verdicts), &self.session)
+            caption(beat, &self.session, &self.view, &self.verdicts, self.narrator.write_names())
         });
         if caption != self.caption {
             self.written_ms = 0.0;

@@ -11,6 +11,7 @@ use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::beat::Request;
 use super::words::{client_subject, in_plain_words, short_name, the_client};
+use super::write_names::WriteNames;
 
 /// A longer chain of causes doesn't fit into a caption, and is left to *Why?*.
 const CAUSE_LIMIT_CHARACTERS: usize = 150;
@@ -34,6 +35,7 @@ pub(super) fn read(
     caption: &mut Caption,
     session: &Session,
     view: &View,
+    writes: &WriteNames,
     request: Request,
     versions: Versions,
     corrupt: bool,
@@ -42,14 +44,14 @@ pub(super) fn read(
     let file = short_name(session.file_name(request.file));
     let read = request.operation;
     let Versions { found, acknowledged } = versions;
-    let version = caption.claim(StoryClaim::Found { read, version: found });
+    caption.claim(StoryClaim::Found { read, version: found });
     caption.say(&match found {
         // The version would be named by the text that was written, which is not what arrived.
         Some(_) if corrupt => match received(read, view) {
             Some(text) => format!("{client} reads “{text}”."),
             None => format!("{client} reads {file}."),
         },
-        Some(_) => format!("{client} reads {file} {version}."),
+        Some(version) => format!("{client} reads {}.", writes.write(request.file, version, session)),
         None => format!("{client} finds no {file}."),
     });
     if corrupt {
@@ -59,6 +61,7 @@ pub(super) fn read(
         && let Some(version) = acknowledged
     {
         let missed = caption.claim(StoryClaim::Missed { read, version });
+        let missed = writes.version(request.file, version, session).unwrap_or(missed);
         match found {
             Some(_) => caption.sentence(Tone::Bad, "This read is stale:"),
             None => caption.say("Yet"),

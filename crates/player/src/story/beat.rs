@@ -32,6 +32,7 @@ pub(crate) struct Update {
     pub(crate) server: ServerId,
     pub(crate) file: FileId,
     pub(crate) version: Version,
+    pub(crate) write: OperationId,
 }
 
 /// Why a server asks for votes.
@@ -64,8 +65,7 @@ pub(crate) struct Gathered {
     /// Whether the read began before that write was acknowledged.
     pub(super) is_concurrent: bool,
     pub(super) sets: Sets,
-    /// Each with its lines, if they are few and short.
-    pub(super) siblings: Vec<String>,
+    pub(super) siblings: Vec<Version>,
 }
 
 /// A moment of the run.

@@ -7,11 +7,17 @@ use replicarium_session::Session;
 use replicarium_table::caption::{Caption, StoryClaim, Tone};
 
 use super::beat::{Beat, Campaign, Trigger, Update};
-use super::words::{adjustable_name, list, short_name};
+use super::words::{adjustable_name, list};
+use super::write_names::WriteNames;
 
 /// Writes the caption of a beat that has its own words in such a group; returns whether it has.
-pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, group: &ConsensusView) -> bool {
-    let name = |file| short_name(session.file_name(file));
+pub(super) fn write(
+    caption: &mut Caption,
+    beat: &Beat,
+    session: &Session,
+    group: &ConsensusView,
+    writes: &WriteNames,
+) -> bool {
     // A file on one server has no followers.
     let is_logged = |update: Update| {
         session
@@ -30,13 +36,14 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, group
         Beat::SteppedDown(server) => {
             caption.say(&format!("{server} learns of a later term, and steps down."));
         }
-        Beat::Update { update: update @ Update { server, file, version }, .. } if is_logged(update) => {
-            let entry = format!("{} {}", name(file), caption.claim(StoryClaim::Logged { server, file, version }));
+        Beat::Update { update: update @ Update { server, file, version, .. }, .. } if is_logged(update) => {
+            caption.claim(StoryClaim::Logged { server, file, version });
+            let entry = writes.update(update, session);
             caption.say(&format!("{server}, the leader, appends {entry} to its log and sends it to the followers."));
         }
         Beat::Confirmed { update: update @ Update { file, version, .. }, .. } if is_logged(update) => {
-            let version = caption.claim(StoryClaim::OnMajority { file, version });
-            caption.say(&format!("A majority has {} {version}, so ", name(file)));
+            caption.claim(StoryClaim::OnMajority { file, version });
+            caption.say(&format!("A majority has {}, so ", writes.update(update, session)));
             caption.parts.push((Tone::Good, "it is committed.".to_owned()));
             caption.say(&format!("{} confirms the write.", update.server));
         }

@@ -33,3 +33,4 @@ pub(crate) use sentences::{caption, service_troubles};
 pub(crate) use sites::has_siblings;
 pub(crate) use survival::{better_backup, live_copies};
 pub(crate) use words::{client_name, in_plain_words};
+pub(crate) use write_names::WriteNames;

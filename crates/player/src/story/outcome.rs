@@ -9,7 +9,7 @@ use replicarium_stage::scene::primaries;
 use replicarium_table::caption::{Caption, StoryClaim, Tone, Topic};
 
 use super::answers;
-use super::beat::{Beat, Request};
+use super::beat::Request;
 use super::commands::is_operation;
 use super::sentences::named;
 use super::survival::losses;
@@ -24,6 +24,12 @@ pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
     let focus = Focus::from_session(session);
     let is_shown = |event: &Event| focus.is_none_or(|focus| !focus.excludes(&event.kind));
     let events: Vec<Event> = session.events().iter().filter(|event| event.at >= since && is_shown(event)).collect();
+    let mut writes = WriteNames::default();
+    for event in session.events() {
+        if let EventKind::UpdateLogged { file, version, operation, .. } = event.kind {
+            writes.add(file, version, operation, false);
+        }
+    }
     let mut caption = Caption::empty(Topic::Summary);
     let asked = given.iter().rfind(|timed| is_operation(&timed.command)).map(|timed| timed.at);
     let own = view.operations.iter().rfind(|one| Some(one.started) == asked);
@@ -39,23 +45,24 @@ pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
         _ => None,
     });
     if let Some(operation) = own.or_else(|| view.operations.iter().find(|one| Some(one.id) == went_wrong)) {
-        request(&mut caption, operation, &events, session, view);
+        request(&mut caption, operation, &events, session, view, &writes);
     }
     leadership(&mut caption, &events, since, focus.map_or(MAIN_GROUP, |focus| focus.group), session, view);
     if caption.parts.is_empty() {
         return None;
     }
-    losses(&mut caption, session, view, false);
-    let mut writes = WriteNames::default();
-    for event in session.events() {
-        if let EventKind::UpdateLogged { file, version, operation, .. } = event.kind {
-            writes.add(file, version, operation, false);
-        }
-    }
-    Some(writes.name(named(caption, session), &Beat::Summary, None, session))
+    losses(&mut caption, session, view, &writes, false);
+    Some(named(caption, session))
 }
 
-fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session: &Session, view: &View) {
+fn request(
+    caption: &mut Caption,
+    own: &OperationView,
+    events: &[Event],
+    session: &Session,
+    view: &View,
+    writes: &WriteNames,
+) {
     let request = Request { operation: own.id, client: NodeId::Client(own.client), kind: own.kind, file: own.file };
     let file = short_name(&own.name);
     let what = match own.kind {
@@ -77,7 +84,7 @@ fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session
             EventKind::OperationFound { operation, version, corrupt, .. } if operation == own.id => {
                 let missed = session.missed_by(operation);
                 let versions = answers::Versions { found: version, acknowledged: missed };
-                answers::read(caption, session, view, request, versions, corrupt);
+                answers::read(caption, session, view, writes, request, versions, corrupt);
             }
             EventKind::OperationServed { operation, .. } if operation == own.id => {
                 caption.say("The call was answered.");

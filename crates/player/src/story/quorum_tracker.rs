@@ -6,7 +6,6 @@ use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::Session;
 
 use super::beat::{Beat, Gathered};
-use super::words::excerpt;
 use replicarium_stage::scene::featured::{Sets, sorted};
 
 /// A write that has reached its quorum.
@@ -72,17 +71,8 @@ impl QuorumTracker {
                 self.reads.push((operation, Gathered { options, written, is_concurrent, sets, siblings: Vec::new() }));
             }
             EventKind::SiblingsFound { operation, ref versions, .. } => {
-                let copies = session.siblings(operation);
-                let named = |version: &Version| {
-                    let content =
-                        copies.iter().find(|copy| copy.version == *version).and_then(|copy| copy.content.as_ref());
-                    match content.and_then(excerpt) {
-                        Some(lines) if versions.len() == 2 => format!("{version} ({lines})"),
-                        _ => version.to_string(),
-                    }
-                };
                 let (_, gathered) = self.reads.iter_mut().find(|(known, _)| *known == operation)?;
-                gathered.siblings = versions.iter().map(named).collect();
+                gathered.siblings.clone_from(versions);
             }
             EventKind::Protocol { ref fact, .. } if fact.importance() != Importance::Routine => {
                 let kind: String = fact.label().chars().filter(|letter| !letter.is_ascii_digit()).collect();

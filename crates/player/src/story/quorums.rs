@@ -1,6 +1,6 @@
 //! The words for the writes and reads of a quorum system.
 
-use replicarium_engine::replication::{Description, OperationOptions, Quorums};
+use replicarium_engine::replication::{Description, OperationOptions, Quorums, Version};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, View};
 use replicarium_session::Session;
@@ -9,7 +9,8 @@ use replicarium_table::caption::{Caption, StoryClaim, Tone};
 use super::answers::Versions;
 use super::beat::{Beat, Gathered, Request};
 use super::survival::losses;
-use super::words::{client_subject, list, short_name, the_client};
+use super::words::{client_subject, excerpt, list, short_name, the_client};
+use super::write_names::{WriteNames, written};
 use crate::settings;
 
 /// The number of replicas, and the sizes of the write and read quorums.
@@ -31,7 +32,7 @@ fn claim_sizes(caption: &mut Caption, protocol: Description, own: OperationOptio
 }
 
 /// Writes the caption of a beat that has its own words in a quorum system; returns whether it has.
-pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view: &View) -> bool {
+pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view: &View, writes: &WriteNames) -> bool {
     let name = |file| short_name(session.file_name(file));
     let sizes = |caption: &mut Caption, file, own| claim_sizes(caption, session.describe(file)?.protocol, own);
     match *beat {
@@ -50,7 +51,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
                 "W + R is not more than N, so a read can miss a write."
             });
         }
-        Beat::Request(Request { client, kind, file, operation, .. }) if kind != OperationKind::Call => {
+        Beat::Request(request @ Request { client, kind, file, operation }) if kind != OperationKind::Call => {
             let Some(Sizes { n, w, r }) = sizes(caption, file, session.options(operation)) else { return false };
             let (verb, wait) = match kind {
                 OperationKind::Read => ("reads", format!("{r} of the {n} replicas to answer (R = {r})")),
@@ -58,34 +59,44 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
                 _ => ("writes", format!("{w} of the {n} replicas to store it (W = {w})")),
             };
             let client = client_subject(client, session, view);
-            caption.say(&format!("{client} {verb} {}. The server that it asks waits for {wait}.", name(file)));
+            let object = if kind == OperationKind::Write { written(request, session) } else { name(file) };
+            caption.say(&format!("{client} {verb} {object}. The server that it asks waits for {wait}."));
         }
         Beat::Stored { server, file, version, ref servers } => {
             let verb = if servers.len() == 1 { "has" } else { "have" };
             let servers = caption.claim(StoryClaim::WriteQuorum { file, version, servers: servers.clone() });
-            let version = version.map_or_default(|version| format!(" {version}"));
-            caption.say(&format!("{servers} {verb} acknowledged {}{version},", name(file)));
+            let write = version.map_or_else(|| name(file), |version| writes.write(file, version, session));
+            caption.say(&format!("{servers} {verb} acknowledged {write},"));
             caption.say(&format!("so {server} confirms the write."));
         }
         Beat::Read { request, found, acknowledged, is_corrupt: false, gathered: Some(ref gathered) } => {
             let client = client_subject(request.client, session, view);
             let read = request.operation;
             let row = view.ledger.rows.iter().find(|row| row.file == request.file);
+            let text = |version| writes.version(request.file, version, session);
+            let got = |caption: &mut Caption| {
+                let number = caption.claim(StoryClaim::Found { read, version: found });
+                found.and_then(text).unwrap_or(number)
+            };
             if gathered.siblings.len() > 1 {
                 let count = caption.claim(StoryClaim::Siblings { read, count: gathered.siblings.len() });
-                let versions = list(&gathered.siblings, 3, "versions");
+                let sibling =
+                    |version: &Version| text(*version).unwrap_or_else(|| with_lines(*version, request, session));
+                let versions = list(&gathered.siblings.iter().map(sibling).collect::<Vec<_>>(), 3, "versions");
                 caption.say(&format!("{client} reads {} and gets", name(request.file)));
                 caption.sentence(Tone::Strong, &format!("{count} siblings:")).then(&format!(" {versions}."));
                 caption.say(&format!("They were concurrent, so {} must merge them.", the_client(session, view)));
             } else if row.is_some_and(|row| row.verdict == Verdict::LostAcknowledged) {
-                let got = caption.claim(StoryClaim::Found { read, version: found });
+                let got = got(caption);
                 caption.say(&format!("{client} reads {} and gets {got}.", name(request.file)));
-                losses(caption, session, view, false);
+                losses(caption, session, view, writes, false);
             } else {
                 let Some(Sizes { w, r, .. }) = sizes(caption, request.file, gathered.options) else { return false };
                 quorum_sets(caption, request, gathered, (w, r));
+                let got = got(caption);
                 overlap(
                     caption,
+                    got,
                     &the_client(session, view),
                     request,
                     gathered,
@@ -97,6 +108,14 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         _ => return false,
     }
     true
+}
+
+/// One of a read's siblings. Each of two has its lines, if they are few and short.
+fn with_lines(version: Version, read: Request, session: &Session) -> String {
+    let copies = session.siblings(read.operation);
+    let copy = copies.iter().find(|copy| copy.version == version).filter(|_| copies.len() == 2);
+    let lines = copy.and_then(|copy| excerpt(copy.content.as_ref()?));
+    lines.map_or_else(|| version.to_string(), |lines| format!("{version} ({lines})"))
 }
 
 fn quorum_sets(caption: &mut Caption, request: Request, gathered: &Gathered, (w, r): (usize, usize)) {
@@ -112,6 +131,7 @@ fn quorum_sets(caption: &mut Caption, request: Request, gathered: &Gathered, (w,
 
 fn overlap(
     caption: &mut Caption,
+    got: String,
     client: &str,
     request: Request,
     gathered: &Gathered,
@@ -120,7 +140,6 @@ fn overlap(
 ) {
     let read = request.operation;
     let Versions { found, acknowledged } = versions;
-    let got = caption.claim(StoryClaim::Found { read, version: found });
     let Some(written) = gathered.written.filter(|written| found <= Some(*written)) else {
         caption.say(&format!("The read returns {got}."));
         return;

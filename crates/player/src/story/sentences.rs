@@ -15,11 +15,18 @@ use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
 use super::vocabulary::Vocabulary;
 use super::words::{adjustable_name, client_subject, first_sentence, in_plain_words, list, short_name, the_client};
+use super::write_names::{WriteNames, written};
 use super::{answers, consensus, quorums, services, shards, sites};
 use crate::action::is_service;
 
 /// The caption for a beat of a run that is now as `view` shows it.
-pub(crate) fn caption(beat: &Beat, session: &Session, view: &View, verdicts: &Verdicts) -> Caption {
+pub(crate) fn caption(
+    beat: &Beat,
+    session: &Session,
+    view: &View,
+    verdicts: &Verdicts,
+    writes: &WriteNames,
+) -> Caption {
     let focus = Focus::from_session(session);
     let view = &*focus::focused(view, focus);
     let group = focus::consensus_view(session, focus);
@@ -28,14 +35,16 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View, verdicts: &Ve
     let vocabulary = Vocabulary::from_protocol(protocol);
     let is_written = match vocabulary {
         Vocabulary::Shards => shards::write(&mut caption, beat, session, view),
-        Vocabulary::Sites => sites::write(&mut caption, beat, session, view),
-        Vocabulary::Quorums => quorums::write(&mut caption, beat, session, view),
-        Vocabulary::Roles => group.as_ref().is_some_and(|group| consensus::write(&mut caption, beat, session, group)),
+        Vocabulary::Sites => sites::write(&mut caption, beat, session, view, writes),
+        Vocabulary::Quorums => quorums::write(&mut caption, beat, session, view, writes),
+        Vocabulary::Roles => {
+            group.as_ref().is_some_and(|group| consensus::write(&mut caption, beat, session, group, writes))
+        }
     };
     // Services have a primary whatever protocol keeps the files.
     let roles = protocol.roles().unwrap_or(Roles::PRIMARY);
     let mut writer =
-        Writer { session, view, verdicts, focus, vocabulary, roles, has_elections: group.is_some(), caption };
+        Writer { session, view, verdicts, writes, focus, vocabulary, roles, has_elections: group.is_some(), caption };
     if !is_written {
         writer.beat(beat);
     } else if matches!(beat, Beat::Summary | Beat::Failure(..)) {
@@ -47,7 +56,7 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View, verdicts: &Ve
         _ => {}
     }
     if matches!(beat, Beat::Summary | Beat::Failure(..)) {
-        restorable(&mut writer.caption, session, view);
+        restorable(&mut writer.caption, session, view, writes);
     }
     named(writer.caption, session)
 }
@@ -70,6 +79,7 @@ struct Writer<'a> {
     session: &'a Session,
     view: &'a View,
     verdicts: &'a Verdicts,
+    writes: &'a WriteNames,
     focus: Option<Focus>,
     vocabulary: Vocabulary,
     roles: Roles,
@@ -104,16 +114,16 @@ impl Writer<'_> {
     }
 
     /// What is left of an erasure-coded file, or else what `of_copies` says. The services follow.
-    fn survival(&mut self, of_copies: fn(&mut Caption, &Session, &View)) {
+    fn survival(&mut self, of_copies: fn(&mut Caption, &Session, &View, &WriteNames)) {
         let is_split = self.session.description().splits_files();
-        if !(is_split && shards::survival(&mut self.caption, self.session, self.view)) {
-            of_copies(&mut self.caption, self.session, self.view);
+        if !(is_split && shards::survival(&mut self.caption, self.session, self.view, self.writes)) {
+            of_copies(&mut self.caption, self.session, self.view, self.writes);
         }
         services::write(&mut self.caption, self.verdicts);
     }
 
     fn losses(&mut self) {
-        losses(&mut self.caption, self.session, self.view, false);
+        losses(&mut self.caption, self.session, self.view, self.writes, false);
     }
 
     /// A scenario's story is true only of the scenario as it is written.
@@ -144,16 +154,14 @@ impl Writer<'_> {
             Beat::Summary => self.survival(summary),
             Beat::Request(request) => self.request(request),
             Beat::Update { update, ref to, after_ack } => self.update(update, to, after_ack),
-            Beat::Ack { update: Update { server, file, version }, to } => {
-                self.say(&format!(
-                    "{server} has received {} {version} and sends an ack back to {to}.",
-                    self.file(file)
-                ));
+            Beat::Ack { update, to } => {
+                let write = self.writes.update(update, self.session);
+                self.say(&format!("{} has received {write} and sends an ack back to {to}.", update.server));
             }
             Beat::Confirmed { update, acks } => self.confirmed(update, acks),
             Beat::Read { request, found, acknowledged, is_corrupt, .. } => {
                 let versions = answers::Versions { found, acknowledged };
-                answers::read(&mut self.caption, self.session, self.view, request, versions, is_corrupt);
+                answers::read(&mut self.caption, self.session, self.view, self.writes, request, versions, is_corrupt);
             }
             Beat::Served { by: Some(server), .. } => self.say(&format!("{server} has answered the call.")),
             Beat::Served { by: None, .. } => self.say("The service has answered the call."),
@@ -223,7 +231,7 @@ impl Writer<'_> {
             (Failure::Wiped, false) => format!("The disks of {names} are wiped."),
         });
         if self.has_elections {
-            losses(&mut self.caption, self.session, self.view, true);
+            losses(&mut self.caption, self.session, self.view, self.writes, true);
         } else {
             self.survival(outlook);
         }
@@ -242,17 +250,17 @@ impl Writer<'_> {
             let servers = list(servers, 3, "servers");
             return self.say(&format!("{} should have {copies}, so it belongs on {servers}.", self.file(*file)));
         }
-        self.say(&in_plain_words(&self.session.sentence(event), self.view));
+        self.say(&self.writes.with_labels(&in_plain_words(&self.session.sentence(event), self.view), self.session));
         if matches!(event.kind, EventKind::CopyRotted { .. }) {
             self.losses();
         }
     }
 
-    fn request(&mut self, Request { client, kind, file, .. }: Request) {
+    fn request(&mut self, request @ Request { client, kind, file, .. }: Request) {
         let client = self.client(client);
         let file = self.file(file);
         self.say(&match kind {
-            OperationKind::Write => format!("{client} writes {file}."),
+            OperationKind::Write => format!("{client} writes {}.", written(request, self.session)),
             OperationKind::Read => format!("{client} asks for {file}."),
             OperationKind::Delete => format!("{client} deletes {file}."),
             OperationKind::Call if file == WEBSITE => "A visitor calls the website.".to_owned(),
@@ -260,11 +268,11 @@ impl Writer<'_> {
         });
     }
 
-    fn update(&mut self, Update { server, file: id, version }: Update, to: &[ServerId], after_ack: bool) {
-        let file = self.file(id);
+    fn update(&mut self, update @ Update { server, file: id, version, .. }: Update, to: &[ServerId], after_ack: bool) {
+        let write = self.writes.update(update, self.session);
         let leader = self.roles.leader;
         let receivers = self.caption.claim(StoryClaim::Sent { server, file: id, version, to: to.to_vec() });
-        let version = self.caption.claim(StoryClaim::Logged { server, file: id, version });
+        self.caption.claim(StoryClaim::Logged { server, file: id, version });
         let replicas = match to.len() {
             1 => format!("its {}, {receivers}", self.roles.follower),
             2 | 3 => format!("its {}, {receivers}", self.roles.followers()),
@@ -272,32 +280,31 @@ impl Writer<'_> {
         };
         self.say(&match to {
             _ if self.station(server).is_some() && self.is_replicated(id) => {
-                format!("{server}, the {leader}, stores {file} {version} and passes it down the chain.")
+                format!("{server}, the {leader}, stores {write} and passes it down the chain.")
             }
-            _ if self.vocabulary == Vocabulary::Sites => format!("{server} accepts {file} {version} at once."),
+            _ if self.vocabulary == Vocabulary::Sites => format!("{server} accepts {write} at once."),
             [] if self.is_replicated(id) || self.view.servers.len() == 1 => {
-                format!("{server} stores {file} {version}.")
+                format!("{server} stores {write}.")
             }
-            [] => format!("{server} stores {file} {version}. No other server gets a copy."),
+            [] => format!("{server} stores {write}. No other server gets a copy."),
             _ if after_ack => {
-                format!("The ack that {server} was waiting for allows the next update: {file} {version}.")
+                format!("The ack that {server} was waiting for allows the next update: {write}.")
             }
-            _ => format!("{server}, the {leader}, sends {file} {version} to {replicas}."),
+            _ => format!("{server}, the {leader}, sends {write} to {replicas}."),
         });
     }
 
-    fn confirmed(&mut self, Update { server, file: id, version }: Update, count: usize) {
-        let file = self.file(id);
+    fn confirmed(&mut self, update @ Update { server, file: id, version, .. }: Update, count: usize) {
+        let write = self.writes.update(update, self.session);
         if self.station(server).is_some() && self.is_replicated(id) {
-            return self
-                .say(&format!("{file} {version} has reached the end of the chain, so {server} confirms the write."));
+            return self.say(&format!("{write} has reached the end of the chain, so {server} confirms the write."));
         }
         let acks = self.caption.claim(StoryClaim::Acks { server, file: id, version, count });
         self.say(&match count {
             0 if self.is_replicated(id) => {
-                format!("{server} confirms {file} {version} without an ack from any {}.", self.roles.follower)
+                format!("{server} confirms {write} without an ack from any {}.", self.roles.follower)
             }
-            0 => format!("{server} confirms {file} {version} to {}.", the_client(self.session, self.view)),
+            0 => format!("{server} confirms {write} to {}.", the_client(self.session, self.view)),
             1 => format!("{server} has the ack it needs. It confirms the write and may send the next update."),
             _ => format!("{server} has the {acks} acks it needs. It confirms the write and may send the next update."),
         });

@@ -11,6 +11,7 @@ use replicarium_table::caption::{Caption, StoryClaim, Tone};
 use super::beat::{Beat, Request};
 use super::survival::{losses, unavailable};
 use super::words::{client_subject, short_name};
+use super::write_names::{WriteNames, written};
 use crate::settings;
 use replicarium_stage::scene::featured::{featured, shards_online};
 
@@ -35,11 +36,11 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             let shards = claim_code(caption, code);
             caption.say(&format!("The same story with {shards}. Any {data} of them can rebuild the file."));
         }
-        Beat::Request(Request { client, kind: OperationKind::Write, file, .. }) => {
+        Beat::Request(request @ Request { client, kind: OperationKind::Write, file, .. }) => {
             let Some(code) = session.describe(file).and_then(|file| code(file.protocol)) else { return false };
             let client = client_subject(client, session, view);
             let shards = claim_code(caption, code);
-            caption.say(&format!("{client} writes {}. One server turns it into {shards}.", name(file)));
+            caption.say(&format!("{client} writes {}. One server turns it into {shards}.", written(request, session)));
         }
         Beat::Stored { server, file, version, ref servers } => {
             caption.claim(StoryClaim::WriteQuorum { file, version, servers: servers.clone() });
@@ -67,7 +68,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
 
 /// Describes the remaining shards of the featured file, or else of another erasure-coded file. Returns whether there is
 /// such a file.
-pub(super) fn survival(caption: &mut Caption, session: &Session, view: &View) -> bool {
+pub(super) fn survival(caption: &mut Caption, session: &Session, view: &View, writes: &WriteNames) -> bool {
     let others = view.ledger.rows.iter().filter_map(|row| session.describe(row.file));
     featured(session, view).into_iter().chain(others).any(|file| {
         let row = view.ledger.rows.iter().find(|row| row.file == file.file);
@@ -78,7 +79,7 @@ pub(super) fn survival(caption: &mut Caption, session: &Session, view: &View) ->
         let is_intact = matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable);
         if is_intact {
             intact(caption, session, view, (&file, row), code);
-            losses(caption, session, view, false);
+            losses(caption, session, view, writes, false);
         }
         is_intact
     })

@@ -11,14 +11,18 @@ use replicarium_table::caption::{Caption, StoryClaim, Tone};
 use super::beat::{Beat, Update};
 use super::survival::losses;
 use super::words::{client_subject, short_name};
+use super::write_names::WriteNames;
 
 /// Writes the caption of a beat that has its own words here; returns whether it has.
-pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view: &View) -> bool {
+pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view: &View, writes: &WriteNames) -> bool {
     let name = |file| short_name(session.file_name(file));
     match *beat {
-        Beat::Confirmed { update: Update { server, file, version }, acks } => {
+        Beat::Confirmed { update: update @ Update { server, file, version, .. }, acks } => {
             caption.claim(StoryClaim::Acks { server, file, version, count: acks });
-            caption.say(&format!("{server} acknowledges {} {version} without waiting for another site.", name(file)));
+            caption.say(&format!(
+                "{server} acknowledges {} without waiting for another site.",
+                writes.update(update, session)
+            ));
         }
         Beat::Read { request, .. } if session.siblings(request.operation).len() > 1 => {
             let read = request.operation;
@@ -35,7 +39,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         Beat::Summary => {
             let mut rows = view.ledger.rows.iter();
             let Some((row, difference)) = rows.find_map(|row| Some((row, session.site_difference(row.file)?))) else {
-                return agreement(caption, session, view).is_some();
+                return agreement(caption, session, view, writes).is_some();
             };
             let sites = caption.claim(StoryClaim::Ledger(row.file, check::Claim::Differ(difference)));
             let name = name(row.file);
@@ -45,7 +49,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             } else {
                 caption.say(&format!("{sites} have different contents of {name}."));
             }
-            losses(caption, session, view, false);
+            losses(caption, session, view, writes, false);
         }
         _ => return false,
     }
@@ -53,7 +57,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
 }
 
 /// The summary for sites that don't differ. None if a failure or a deletion is the bigger news.
-fn agreement(caption: &mut Caption, session: &Session, view: &View) -> Option<()> {
+fn agreement(caption: &mut Caption, session: &Session, view: &View, writes: &WriteNames) -> Option<()> {
     let row = view.ledger.rows.last().filter(|row| row.verdict != Verdict::Deleted)?;
     let has = |health| row.copies.iter().any(|(_, own)| *own == health);
     let are_up = view.servers.iter().all(|server| server.status == ServerStatus::Up);
@@ -70,7 +74,7 @@ fn agreement(caption: &mut Caption, session: &Session, view: &View) -> Option<()
     } else {
         caption.sentence(Tone::Good, "All sites agree").then(&format!(" on {name}."));
     }
-    losses(caption, session, view, false);
+    losses(caption, session, view, writes, false);
     Some(())
 }
 

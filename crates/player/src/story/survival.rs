@@ -9,8 +9,9 @@ use replicarium_stage::scene::loss;
 use replicarium_table::caption::{Caption, StoryClaim, Tone};
 use replicarium_table::grid::unreplicated::UnreplicatedWrite;
 
+use super::takeover_time;
 use super::words::{list, short_name};
-use super::{takeover_time, write_names};
+use super::write_names::{WriteNames, quoted};
 
 /// After more letters than this, a caption has no room for both a loss and its reason.
 const SHORT_SENTENCE: usize = 45;
@@ -38,7 +39,7 @@ fn claim_each(caption: &mut Caption, rows: &[&LedgerRow], claim: &dyn Fn(FileId)
 }
 
 /// After a failure: what survives, and what doesn't.
-pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
+pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View, writes: &WriteNames) {
     let (live, stranded): (Vec<&LedgerRow>, Vec<&LedgerRow>) =
         intact(view).partition(|row| !live_copies(row, view).is_empty());
     let unreplicated = |row: &LedgerRow| UnreplicatedWrite::find(row.file, &live_copies(row, view), session, view);
@@ -59,14 +60,14 @@ pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
         caption.sentence(Tone::Good, &format!("{files} {verb}")).then(&format!(" on {place}."));
     }
     without_running_copies(caption, session, &stranded);
-    losses(caption, session, view, true);
+    losses(caption, session, view, writes, true);
 }
 
 /// Describes a file whose running copies lack a write that is about to be acknowledged.
 fn without_write(caption: &mut Caption, session: &Session, view: &View, row: &LedgerRow, write: UnreplicatedWrite) {
     let place = caption.claim(StoryClaim::RunningCopies { file: row.file, servers: live_copies(row, view) });
     caption.claim(StoryClaim::Pending(write.operation));
-    let text = write_names::quoted(write.operation, session).unwrap_or_else(|| "the latest write".to_owned());
+    let text = quoted(write.operation, session).unwrap_or_else(|| "the latest write".to_owned());
     caption.say(&format!("{} is on {place}, ", short_name(&row.name)));
     if write.is_in_transit {
         caption.then(&format!("but {text} is still in flight."));
@@ -107,7 +108,7 @@ fn without_running_copies(caption: &mut Caption, session: &Session, rows: &[&Led
 }
 
 /// The acknowledged data that is lost, if any is.
-pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with_reason: bool) {
+pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, writes: &WriteNames, with_reason: bool) {
     let (rotten, lost): (Vec<&LedgerRow>, Vec<&LedgerRow>) = (view.ledger.rows.iter())
         .filter(|row| row.verdict == Verdict::LostAcknowledged)
         .partition(|row| is_corrupted(session, row));
@@ -122,7 +123,7 @@ pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with
     claim_each(caption, &lost, &|file| StoryClaim::Lost { file, version: None });
     match lost.as_slice() {
         [] => {}
-        [row] if !is_gone(row) => lost_write(caption, session, row.file, &files),
+        [row] if !is_gone(row) => lost_write(caption, session, writes, row.file, &files),
         rows if rows.iter().all(|row| is_gone(row)) => {
             claim_each(caption, rows, &StoryClaim::NoCopyLeft);
             caption.sentence(Tone::Bad, &format!("{files} {verb} lost{}", if with_reason { ":" } else { "." }));
@@ -164,14 +165,14 @@ pub(crate) fn better_backup(row: &LedgerRow, session: &Session) -> Option<check:
 }
 
 /// What a backup has of the first file that was deleted, or is lost and on no server.
-pub(super) fn restorable(caption: &mut Caption, session: &Session, view: &View) {
+pub(super) fn restorable(caption: &mut Caption, session: &Session, view: &View, writes: &WriteNames) {
     let is_gone = |row: &&LedgerRow| {
         row.verdict == Verdict::Deleted || (!row.verdict.is_intact() && live_copies(row, view).is_empty())
     };
     let found = view.ledger.rows.iter().filter(is_gone).find_map(|row| Some((row, better_backup(row, session)?)));
     if let Some((row, claim @ check::Claim::Restorable { version, .. })) = found {
         caption.claim(StoryClaim::Ledger(row.file, claim));
-        caption.sentence(Tone::Good, &format!("A backup has {} {version}.", short_name(&row.name)));
+        caption.sentence(Tone::Good, &format!("A backup has {}.", writes.write(row.file, version, session)));
     }
 }
 
@@ -183,7 +184,7 @@ fn is_corrupted(session: &Session, row: &LedgerRow) -> bool {
 }
 
 /// Describes a lost write to a file that still exists. It need not be the last acknowledged write.
-fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str) {
+fn lost_write(caption: &mut Caption, session: &Session, writes: &WriteNames, file: FileId, name: &str) {
     let lost = session.loss_to_explain(file);
     let is_deletion = lost.is_some_and(|lost| lost.deletes);
     let (_, reason) = session.ledger_reason(file);
@@ -192,12 +193,12 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
         caption.sentence(Tone::Bad, &format!("{name} is back")).then(", although its deletion was acknowledged.");
         return;
     }
-    let version = caption.claim(StoryClaim::Lost { file, version: lost.map(|lost| lost.version) });
+    caption.claim(StoryClaim::Lost { file, version: lost.map(|lost| lost.version) });
     let write = match lost {
         Some(_) if is_deletion => format!("A deletion of {name}"),
         Some(lost) => takeover_time(session)
-            .and_then(|_| write_names::quoted(lost.operation, session))
-            .unwrap_or_else(|| format!("{name} {version}")),
+            .and_then(|_| quoted(lost.operation, session))
+            .unwrap_or_else(|| writes.write(file, lost.version, session)),
         None => format!("A write of {name}"),
     };
     if lost.is_some_and(|lost| lost.by_restore) && session.given() > 0 {
@@ -241,7 +242,7 @@ pub(super) fn unavailable(caption: &mut Caption, session: &Session, rows: &[&Led
 }
 
 /// The state of a quiet cluster.
-pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
+pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View, writes: &WriteNames) {
     let copies = |row: &LedgerRow| live_copies(row, view).len();
     let (blocked, available): (Vec<&LedgerRow>, Vec<&LedgerRow>) =
         intact(view).partition(|row| row.verdict == Verdict::Unavailable);
@@ -259,7 +260,7 @@ pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
     single_copies(caption, &with_copies(1, 1), view);
     without_running_copies(caption, session, &with_copies(0, 0));
     unavailable(caption, session, &blocked);
-    losses(caption, session, view, false);
+    losses(caption, session, view, writes, false);
     if view.servers.iter().all(|server| server.status != ServerStatus::Up) {
         caption
             .claims

@@ -2,12 +2,10 @@
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, OperationId};
-use replicarium_engine::world::OperationKind;
 use replicarium_session::Session;
 use replicarium_stage::scene::change_label;
-use replicarium_table::caption::Caption;
 
-use super::beat::{Beat, Request};
+use super::beat::{Request, Update};
 use super::words::short_name;
 
 const TEXT_CHARACTERS: usize = 24;
@@ -23,7 +21,7 @@ struct Logged {
 }
 
 #[derive(Clone, Default)]
-pub(super) struct WriteNames(Vec<Logged>);
+pub(crate) struct WriteNames(Vec<Logged>);
 
 impl WriteNames {
     pub(super) fn add(&mut self, file: FileId, version: Version, write: OperationId, is_own: bool) {
@@ -41,62 +39,74 @@ impl WriteNames {
         let is_whole = !session.is_edited(logged.file) && session.description().data_type().is_none();
         let text = quoted(logged.write, session);
         let mut others = self.0.iter().filter(|other| other.file == logged.file && other.version != logged.version);
-        is_whole && text.is_some() && others.all(|other| quoted(other.write, session) != text)
+        is_whole && others.all(|other| quoted(other.write, session) != text)
     }
 
-    /// `followed` is the write whose update the beat reports, if it reports one.
-    pub(super) fn name(
-        &self,
-        mut caption: Caption,
-        beat: &Beat,
-        followed: Option<OperationId>,
-        session: &Session,
-    ) -> Caption {
-        let name = |file| short_name(session.file_name(file));
-        let mut names = Vec::new();
-        if let Beat::Request(Request { operation, kind: OperationKind::Write, file, .. }) = *beat
-            && let Some(text) = quoted(operation, session)
-        {
-            names.push((format!("writes {}", name(file)), format!("writes {text} to {}", name(file))));
-        }
-        // A version alone belongs to the file that the caption names, if it names only one.
-        let whole = caption.text();
-        let is_only_one = |file| {
-            let is_read = matches!(beat, Beat::Read { request, .. } if request.file == file);
-            let is_subject = |other| whole.contains(&name(other)) || is_read && other == file;
-            self.0.iter().all(|one| is_subject(one.file) == (one.file == file))
-        };
-        // Two writes can get the same number, as after a failover or at two sites.
-        let is_meant = |one: &Logged| {
-            let mut twins = self.0.iter().filter(|other| (other.file, other.version) == (one.file, one.version));
-            followed == Some(one.write) || twins.all(|twin| twin.write == one.write)
-        };
-        for Logged { file, version, write, .. } in self.0.iter().filter(|one| {
-            whole.contains(&one.version.to_string())
-                && is_meant(one)
-                && (one.is_own || self.is_known_by_text(one, session))
-        }) {
-            let Some(text) = quoted(*write, session) else { continue };
-            names.extend(is_only_one(*file).then(|| (version.to_string(), text.clone())));
-            names.push((format!("{} {version}", name(*file)), text));
-        }
-        caption.parts.iter_mut().for_each(|(_, text)| *text = replaced(text, &names));
-        caption
+    /// Two writes can get the same number, as after a failover or at two sites. Only `write` tells those apart.
+    fn text(&self, file: FileId, version: Version, write: Option<OperationId>, session: &Session) -> Option<String> {
+        let is_meant =
+            |one: &&Logged| (one.file, one.version) == (file, version) && write.is_none_or(|id| id == one.write);
+        let mut meant = self.0.iter().filter(is_meant);
+        let (Some(only), None) = (meant.next(), meant.next()) else { return None };
+        quoted(only.write, session).filter(|_| only.is_own || self.is_known_by_text(only, session))
     }
+
+    /// The text of a version, if it is known by that.
+    pub(super) fn version(&self, file: FileId, version: Version, session: &Session) -> Option<String> {
+        self.text(file, version, None, session)
+    }
+
+    /// “Hello”, or else `notes.txt v2`.
+    pub(super) fn write(&self, file: FileId, version: Version, session: &Session) -> String {
+        self.version(file, version, session).unwrap_or_else(|| numbered(file, version, session))
+    }
+
+    pub(super) fn update(&self, Update { file, version, write, .. }: Update, session: &Session) -> String {
+        self.text(file, version, Some(write), session).unwrap_or_else(|| numbered(file, version, session))
+    }
+
+    /// Draws the IDs of versions in a text of the engine, as `with_labels` draws those of clients. A version that
+    /// doesn't follow its file's name belongs to the only file in the text.
+    pub(crate) fn with_labels(&self, text: &str, session: &Session) -> String {
+        let name = |file| session.file_name(file);
+        let files = || session.world().files();
+        let named: Vec<FileId> = files().filter(|file| text.contains(name(*file))).collect();
+        // Each name is its own label, so that nothing in it counts as a version.
+        let mut labels: Vec<_> = named.iter().map(|file| (name(*file).to_owned(), name(*file).to_owned())).collect();
+        for &Logged { file, version, .. } in self.0.iter().filter(|one| named.contains(&one.file)) {
+            let Some(label) = self.version(file, version, session) else { continue };
+            // A name without a dot may be just a word of the text.
+            let is_subject = named == [file] && (name(file).contains('.') || files().count() == 1);
+            labels.extend(is_subject.then(|| (version.to_string(), label.clone())));
+            labels.push((format!("{} {version}", name(file)), label));
+        }
+        labelled(text, &labels)
+    }
+}
+
+fn numbered(file: FileId, version: Version, session: &Session) -> String {
+    format!("{} {version}", short_name(session.file_name(file)))
 }
 
 pub(super) fn quoted(write: OperationId, session: &Session) -> Option<String> {
     change_label(session, write, session.description().data_type().is_some(), TEXT_CHARACTERS)
 }
 
-/// Replaces whole words in one pass, so that nothing in a visitor's text is replaced again.
-fn replaced(mut rest: &str, names: &[(String, String)]) -> String {
+/// What a client writes: `“Hello” to notes.txt`, or else `notes.txt`.
+pub(super) fn written(Request { operation, file, .. }: Request, session: &Session) -> String {
+    let text = quoted(operation, session).map_or_default(|text| format!("{text} to "));
+    text + &short_name(session.file_name(file))
+}
+
+/// Puts each label in place of its ID, and the longest ID wins. It keeps quoted contents.
+fn labelled(mut rest: &str, labels: &[(String, String)]) -> String {
     let mut text = String::new();
     while let Some(letter) = rest.chars().next() {
         let starts_word = (text.is_empty() || text.ends_with(' ')) && text.rfind('“') <= text.rfind('”');
-        let after = |old: &str| rest.strip_prefix(old).filter(|after| !after.starts_with(char::is_alphanumeric));
-        if starts_word && let Some((new, after)) = names.iter().find_map(|(old, new)| Some((new, after(old)?))) {
-            text.push_str(new);
+        let after = |id: &str| rest.strip_prefix(id).filter(|after| !after.starts_with(char::is_alphanumeric));
+        let found = labels.iter().filter_map(|(id, label)| Some((label, after(id)?)));
+        if starts_word && let Some((label, after)) = found.min_by_key(|(_, after)| after.len()) {
+            text.push_str(label);
             rest = after;
         } else {
             text.push(letter);
@@ -104,15 +114,4 @@ fn replaced(mut rest: &str, names: &[(String, String)]) -> String {
         }
     }
     text
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_whole_names_and_versions_are_replaced_and_only_once() {
-        let names = [("a v1", "“a v2”"), ("a v2", "“B”")].map(|(old, new)| (old.to_owned(), new.to_owned()));
-        assert_eq!(replaced("a v1, a v12, ba v1 and a v2.", &names), "“a v2”, a v12, ba v1 and “B”.");
-    }
 }

@@ -121,3 +121,18 @@ fn a_lost_file_is_said_to_be_in_the_backup_and_comes_back_from_it() {
     assert_says(&visit, "The restore from nightly has finished.", "because");
     assert!(!visit.run.caption().text().contains("lost"), "{}", visit.transcript());
 }
+
+#[test]
+fn a_version_in_the_name_of_a_file_is_not_taken_for_a_write() {
+    let mut visit = Visit::new("three-copies");
+    visit.watch_to_the_end();
+    visit.act(Action::WriteFile("plan v1.txt".to_owned(), Content::new(b"Go")));
+    visit.watch_to_the_end();
+    assert_says(&visit, "“Go” to plan v1.txt", "plan “Go”");
+    let drawn = |text| visit.run.narrator().write_names().with_labels(text, visit.run.session());
+    assert_eq!(
+        drawn("C1 read plan v1.txt and got v1, not v12 or “v1”."),
+        "C1 read plan v1.txt and got “Go”, not v12 or “v1”."
+    );
+    assert_eq!(drawn("S1 has plan v1.txt v1 on disk."), "S1 has “Go” on disk.");
+}

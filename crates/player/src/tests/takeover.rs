@@ -198,7 +198,7 @@ fn the_caption_and_why_are_about_the_visitors_lost_write_and_not_the_scripts() {
     assert!(visit.run.caption().text().contains("“AAA” is lost"), "{}", visit.transcript());
     let session = visit.run.session();
     let why = visit.run.session().why("meeting.txt").unwrap();
-    let summary = visit.run.narrator().text_with_texts(&why.summary, session);
+    let summary = visit.run.narrator().write_names().with_labels(&why.summary, session);
     assert!(summary.starts_with("“AAA” was lost") && summary.contains("“BBB”"), "{summary}");
 }
 

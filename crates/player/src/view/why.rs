@@ -55,7 +55,8 @@ impl Component for Why {
         };
         let causes = causes.as_ref().map_or("Repeating the run with fewer faults…", |causes| &causes.sentence);
         let plain = |text: &str| {
-            let words = |run: &Run| run.narrator().text_with_texts(&in_plain_words(text, run.view()), run.session());
+            let words =
+                |run: &Run| run.narrator().write_names().with_labels(&in_plain_words(text, run.view()), run.session());
             ctx.props().run.story(|story| words(story.run()))
         };
         html! {

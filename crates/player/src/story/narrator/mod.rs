@@ -10,7 +10,6 @@ use replicarium_engine::sim::{GroupId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{Cargo, Event, EventKind, MessageKind};
 use replicarium_session::Session;
 use replicarium_stage::scene::focus::Focus;
-use replicarium_table::caption::{Caption, Topic};
 
 use super::beat::{Beat, Update};
 use super::catch_ups::CatchUps;
@@ -48,7 +47,6 @@ struct Operation {
 /// The update that the caption follows.
 #[derive(Clone)]
 struct Followed {
-    operation: OperationId,
     update: Update,
     is_acked: bool,
 }
@@ -222,16 +220,8 @@ impl Narrator {
         self.focus.is_none_or(|focus| !focus.excludes(&event.kind))
     }
 
-    /// A caption of the current beat, in which writes are named by their texts.
-    pub(crate) fn with_texts(&self, caption: Caption, session: &Session) -> Caption {
-        let is_of_update = matches!(self.beat, Beat::Update { .. } | Beat::Ack { .. } | Beat::Confirmed { .. });
-        let followed = if is_of_update { self.followed.as_ref().map(|followed| followed.operation) } else { None };
-        self.write_names.name(caption, &self.beat, followed, session)
-    }
-
-    /// Puts the texts of the writes into any sentence about the run.
-    pub(crate) fn text_with_texts(&self, text: &str, session: &Session) -> String {
-        self.write_names.name(Caption::plain(Topic::Other, text), &Beat::Summary, None, session).text()
+    pub(crate) fn write_names(&self) -> &WriteNames {
+        &self.write_names
     }
 
     fn report(&mut self, beat: Beat, at: Time) {

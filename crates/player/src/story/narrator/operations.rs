@@ -14,7 +14,7 @@ impl Narrator {
     pub(super) fn drop_the_script(&mut self) {
         for operation in self.operations.iter_mut().filter(|one| one.origin == Origin::Plan && one.is_followed) {
             operation.is_followed = false;
-            self.followed.take_if(|followed| followed.operation == operation.id);
+            self.followed.take_if(|followed| followed.update.write == operation.id);
         }
     }
 
@@ -97,12 +97,12 @@ impl Narrator {
                 None
             }
             EventKind::UpdateLogged { server, file, version, operation, .. } if self.follows(operation) => {
-                let update = Update { server, file, version };
-                let is_known = self.followed.as_ref().is_some_and(|followed| followed.operation == operation);
+                let update = Update { server, file, version, write: operation };
+                let is_known = self.followed.as_ref().is_some_and(|followed| followed.update.write == operation);
                 if is_known {
                     return None;
                 }
-                self.followed = Some(Followed { operation, update, is_acked: false });
+                self.followed = Some(Followed { update, is_acked: false });
                 Some(Beat::Update { update, to: Vec::new(), after_ack: self.last_ack == Some(event.at) })
             }
             EventKind::AckCounted { .. } => {
@@ -110,13 +110,13 @@ impl Narrator {
                 None
             }
             EventKind::UpdateAnswered { server, file, version, operation, acks, .. } => {
-                let is_overtaken = self.followed.as_ref().is_some_and(|followed| followed.operation > operation);
-                let update = Update { server, file, version };
+                let is_overtaken = self.followed.as_ref().is_some_and(|followed| followed.update.write > operation);
+                let update = Update { server, file, version, write: operation };
                 (self.follows(operation) && !is_overtaken).then_some(Beat::Confirmed { update, acks })
             }
             EventKind::OperationDone { operation, kind, file, version, .. } => {
                 let before = self.end(operation).and_then(|ended| ended.acknowledged_before);
-                self.followed.iter_mut().for_each(|followed| followed.is_acked |= followed.operation == operation);
+                self.followed.iter_mut().for_each(|followed| followed.is_acked |= followed.update.write == operation);
                 let newest = self.acknowledged.get_mut(file.0 as usize)?;
                 // Version numbers are used again after a loss, so only concurrent writes are ordered by them.
                 let concurrent = if *newest == before { None } else { *newest };

@@ -10,7 +10,7 @@ use super::judge::Judge;
 use super::runs::Random;
 use super::{COMMANDS, play_in};
 use crate::hint::hint;
-use crate::story::{Narrator, caption};
+use crate::story::{Narrator, WriteNames, caption};
 
 const SEEDS: u64 = 60;
 
@@ -26,7 +26,10 @@ fn captions_after(slug: &str, command: Command) -> Vec<String> {
         let before = narrator.number();
         narrator.read(&session);
         if narrator.number() != before {
-            captions.push(caption(narrator.beat(), &session, &session.view(), &Verdicts::default()).text());
+            captions.push(
+                caption(narrator.beat(), &session, &session.view(), &Verdicts::default(), &WriteNames::default())
+                    .text(),
+            );
         }
         session.advance(session.now() + Span::from_millis(1));
     }

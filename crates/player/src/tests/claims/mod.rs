@@ -107,13 +107,17 @@ fn play_in(
             if std::mem::replace(&mut shown, narrator.number()) != narrator.number() {
                 let view = session.view();
                 verdicts = verdicts.updated(&session, &view);
-                check_caption(&session, caption(narrator.beat(), &session, &view, &verdicts), &mut transcript)?;
+                check_caption(
+                    &session,
+                    caption(narrator.beat(), &session, &view, &verdicts, narrator.write_names()),
+                    &mut transcript,
+                )?;
             }
         }
         let view = session.view();
         verdicts = verdicts.updated(&session, &view);
-        for caption in [caption(&Beat::Summary, &session, &view, &verdicts)].into_iter().chain(outcome(&session, &view))
-        {
+        let summary = caption(&Beat::Summary, &session, &view, &verdicts, narrator.write_names());
+        for caption in [summary].into_iter().chain(outcome(&session, &view)) {
             check_caption(&session, caption, &mut transcript)?;
         }
     }
