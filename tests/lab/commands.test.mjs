@@ -48,8 +48,6 @@ test("help lists the commands and kill all is one action", () => withLab(DESKTOP
   for (const server of servers) {
     await lab.expect(server, "data-status", "killed");
   }
-  const isCurrent = () => document.querySelector(".story [data-testid=invitation]").textContent.startsWith("All servers are down.");
-  await lab.until(isCurrent, "the card no longer asks to kill S1");
   await lab.expect("undo", "aria-label", "Undo: kill all");
   await lab.click("undo");
   for (const server of servers) {

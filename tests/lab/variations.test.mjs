@@ -13,23 +13,13 @@ async function assertOutcomeHolds(lab, number) {
   assert.equal(await lab.attribute(`outcome-${number}`, "data-outcome"), "held");
 }
 
-/** The invitation is shown as written, unless the variation has done what it asks for. Then its question follows the state. */
-function assertQuestionStays(shown, invitation) {
-  const state = ["S1 is down. ", "All servers are down. ", "The link between S1 and S3 is cut. "].find((one) => shown.startsWith(one));
-  if (state) {
-    assert.ok(invitation.toLowerCase().endsWith(shown.slice(state.length).toLowerCase()), shown);
-  } else {
-    assert.equal(shown, invitation);
-  }
-}
-
 async function tryEachVariation(lab, builtIn) {
   await pickScenario(lab, builtIn);
   for (const [index, { answer }] of builtIn.tries.entries()) {
     const number = index + 1;
     await lab.click(`try-${number}`);
     await lab.expect(`try-${number}`, "aria-current", "true");
-    assertQuestionStays(await lab.text("invitation"), builtIn.invitation);
+    assert.equal(await lab.text("invitation"), builtIn.invitation);
     await assertOutcomeHolds(lab, number);
     const message = await lab.text(`outcome-${number}`);
     assert.ok(message.includes(answer), `${builtIn.slug}: ${message}`);

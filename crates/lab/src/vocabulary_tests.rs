@@ -120,7 +120,7 @@ fn moment(session: &Session) -> Vec<String> {
     texts(html! {
         <>
             <>{ for panes }</>
-            <CompactStory {scenario} view={view.clone()} hint={Shared::new(replicarium_player::hint::hint(session, &view, &replicarium_table::verdicts::Verdicts::new(session, &view)))} choices={Vec::new()} answered=false act={act.clone()} />
+            <CompactStory {scenario} hint={Shared::new(replicarium_player::hint::hint(session, &view, &replicarium_table::verdicts::Verdicts::new(session, &view)))} choices={Vec::new()} answered=false act={act.clone()} />
             <PartitionDialog view={view.clone()} act={act.clone()} />
             { track::draw(&timeline.track, Scale::new(start, session.now()), start, session.now()) }
             if let Some((ripple, roles)) = view.ripple().zip(session.description().roles()) {

@@ -1,14 +1,12 @@
 //! The story beside the stage: the scenario's description, its question, its variations and a hint.
 
 pub(crate) mod attempts;
-mod invitation;
 pub(crate) mod panel;
 pub(crate) mod question;
 pub(crate) mod steps;
 
 use std::sync::Arc;
 
-use replicarium_engine::world::View;
 use replicarium_player::hint::Hint;
 use replicarium_scenario::Scenario;
 use yew::prelude::*;
@@ -23,7 +21,6 @@ use crate::time::speed::REAL_TIME;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) scenario: Arc<Scenario>,
-    pub(crate) view: Shared<View>,
     pub(crate) hint: Shared<Hint>,
     pub(crate) choices: Vec<Choice>,
     pub(crate) answered: bool,
@@ -85,15 +82,8 @@ fn question_card(props: &Props) -> Html {
         let act = props.act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::Playback(PlaybackAct::SetSpeed(REAL_TIME))))
     };
-    let mut choices = props.choices.clone();
-    // "Kill S1" would be a puzzling offer once the user has done that.
-    for choice in choices.iter_mut().filter(|choice| !choice.on) {
-        if invitation::outdated(&choice.title, &props.view).is_some() {
-            choice.title.insert_str(0, "Rerun: ");
-        }
-    }
     html! {
-        <Question question={invitation::current(props.scenario.invitation(), &props.view)} {choices} answered={props.answered} {choose} {hurry} />
+        <Question question={props.scenario.invitation.clone()} choices={props.choices.clone()} answered={props.answered} {choose} {hurry} />
     }
 }
 

@@ -78,7 +78,7 @@ impl StoryPanel {
     pub(crate) fn view(&self, snapshot: &Snapshot, act: &Callback<Act>) -> Option<Html> {
         let scenario = self.story.clone()?;
         Some(html! {
-            <Story key="story" {scenario} view={snapshot.for_panes.clone()} hint={snapshot.hint.clone()}
+            <Story key="story" {scenario} hint={snapshot.hint.clone()}
                 choices={self.attempts.choices(&self.scenario)} answered={self.attempts.answered()} act={act.clone()} />
         })
     }
@@ -86,7 +86,7 @@ impl StoryPanel {
     pub(crate) fn view_compact(&self, snapshot: &Snapshot, act: &Callback<Act>) -> Option<Html> {
         let scenario = self.story.clone()?;
         Some(html! {
-            <CompactStory key="nudge" {scenario} view={snapshot.for_panes.clone()} hint={snapshot.hint.clone()}
+            <CompactStory key="nudge" {scenario} hint={snapshot.hint.clone()}
                 choices={self.attempts.choices(&self.scenario)} answered={self.attempts.answered()} act={act.clone()} />
         })
     }
