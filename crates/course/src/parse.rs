@@ -216,7 +216,7 @@ impl Reader<'_> {
         let moment = form.moment.as_ref().map(|form| moment(&format!("{field}.moment"), form)).transpose()?;
         match (&moment, form.answer.len()) {
             (None, 0 | 1) => {
-                return Err(Problem::new(field, "expected at least two [[…answer]] entries, or a moment").into());
+                return Err(Problem::new(field, "expected at least two answers, or a moment").into());
             }
             (Some(_), 1..) => {
                 return Err(Problem::new(field, "expected either answers or a moment, and not both").into());
@@ -402,25 +402,22 @@ impl ObserveForm {
 
 /// Checks that the exercise has the parts that its kind requires, and no duplicate IDs.
 fn check_parts(exercise: &Exercise) -> Result<(), Problem> {
-    let missing = |field: &str, what: &str| {
-        let message = format!("{what}, since the kind is {}", quoted(exercise.kind.word()));
-        Err(Problem::new(field, message))
-    };
+    let missing = |field: &str, message: &str| Err(Problem::new(field, message));
     match exercise.kind {
         Kind::Lesson => {
             if exercise.predict.is_none() {
-                return missing("predict", "expected a question that is asked before the run goes on");
+                return missing("predict", "a lesson needs a question that is asked before the run goes on");
             }
             if exercise.happened.is_empty() {
-                return missing("happened", "expected at least one question about what happened");
+                return missing("happened", "a lesson needs at least one question about what happened");
             }
             if exercise.explain.is_none() {
-                return missing("explain", "expected an explanation");
+                return missing("explain", "a lesson needs an explanation");
             }
         }
         Kind::Build | Kind::Break => {
             if exercise.criteria.is_empty() {
-                return missing("criterion", "expected at least one [[criterion]]");
+                return missing("criterion", "expected at least one criterion");
             }
             if exercise.allowed == Allowed::default() {
                 return missing("allow", "expected at least one action or setting for the learner");
@@ -428,7 +425,7 @@ fn check_parts(exercise: &Exercise) -> Result<(), Problem> {
         }
         Kind::Diagnose | Kind::Order => {
             if exercise.questions.is_empty() {
-                return missing("question", "expected at least one [[question]]");
+                return missing("question", "expected at least one question");
             }
         }
     }

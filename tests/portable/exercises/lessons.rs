@@ -99,7 +99,7 @@ fn a_mistake_in_a_pause_or_a_task_is_named() {
         (
             "time = \"0.5 s\"\naction",
             "time = \"0.6 s\"\naction",
-            "observe.pause[1].time: expected the time of an [[at]] entry",
+            "observe.pause[1].time: expected the time of one of the scenario's actions",
         ),
         (
             "time = \"2 s\"\ntext",

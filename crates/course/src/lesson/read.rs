@@ -107,7 +107,7 @@ fn pause(field: &str, form: &PauseForm, scenario: &Scenario) -> Result<Pause, Re
         commands = planned_at(scenario, at);
         if commands.is_empty() || at == Span::ZERO {
             let message =
-                "expected the time of an [[at]] entry of the scenario, after 0 s, because this pause has an action";
+                "expected the time of one of the scenario's actions, after 0 s, because this pause has an action";
             return Err(Problem::new(format!("{field}.time"), message).into());
         }
     }

@@ -3,10 +3,11 @@
 use replicarium_player::view::run_controls::UndoStep;
 use yew::prelude::*;
 
-use super::fields::{Form, id_of, sentence};
+use super::fields::{Form, id_of};
 use super::state::Message;
 use super::{PREVIEW, place};
 use crate::browser::{dom, files};
+use crate::labels::sentence;
 
 pub(super) fn draw(form: &Form<'_>, on_chosen: &Callback<Vec<web_sys::File>>) -> Html {
     let editor = form.editor;

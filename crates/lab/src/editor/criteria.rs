@@ -1,12 +1,14 @@
 //! The grading criteria, chosen from the facts of the run.
 
 use replicarium_course::Field;
+use replicarium_scenario::Condition;
 use yew::prelude::*;
 
 use super::edit::{Edit, Requirement};
 use super::facts::conditions;
-use super::fields::{Form, id_of, sentence};
+use super::fields::{Form, id_of};
 use super::state::Message;
+use crate::labels::capitalised;
 
 /// The properties that an audit can require: the format's keyword and a title.
 const AUDITED: [(&str, &str); 4] = [
@@ -40,7 +42,7 @@ fn offered(form: &Form<'_>) -> Html {
     }
     let rows = form.editor.suggestions().into_iter().enumerate().map(|(index, condition)| {
         let says = condition.says();
-        let label = title_of(&says);
+        let label = title_of(condition);
         let onclick = form.on::<MouseEvent>(add(&label, Requirement::Condition(Some(condition.clone()))));
         html! { <li key={says.clone()}><button type="button" class="fact" data-testid={format!("fact-{index}")} {onclick}><span aria-hidden="true">{ "+" }</span>{ label }</button></li> }
     });
@@ -148,10 +150,15 @@ fn add(title: &str, requirement: Requirement) -> Message {
     Message::Edit(Edit::AddCriterion { title: title.to_owned(), requirement })
 }
 
-/// Turns a condition's description into a title. A leading file name is not capitalized.
-fn title_of(says: &str) -> String {
-    let begins_with_name = says.split(' ').next().is_some_and(|word| word.contains('.'));
-    if begins_with_name { says.to_owned() } else { sentence(says).trim_end_matches('.').to_owned() }
+/// A condition's description as a title. A leading name keeps its case.
+fn title_of(condition: &Condition) -> String {
+    match condition {
+        Condition::Verdict { file: Some(_), .. }
+        | Condition::Copies { .. }
+        | Condition::ServiceVerdict { .. }
+        | Condition::CriticalZones { .. } => condition.says(),
+        _ => capitalised(&condition.says()),
+    }
 }
 
 #[cfg(test)]
@@ -160,7 +167,7 @@ mod tests {
 
     #[test]
     fn a_title_is_capitalized_unless_it_begins_with_a_file_name() {
-        assert_eq!(title_of("the epoch is 2"), "The epoch is 2");
-        assert_eq!(title_of("notes.txt is safe"), "notes.txt is safe");
+        assert_eq!(title_of(&Condition::Primary(None)), "There is no primary");
+        assert_eq!(title_of(&Condition::Copies { file: "notes".to_owned(), count: 1 }), "notes has 1 fresh copy");
     }
 }

@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::edit::{Edit, Input};
 use super::reading::takes_text;
 use super::state::{EditorState, Message};
+use crate::labels::sentence;
 
 /// The context for drawing any part of the editor.
 pub(super) struct Form<'a> {
@@ -139,13 +140,4 @@ impl Form<'_> {
             html! { <ul key="found" class="field-error">{ for found }</ul> }
         }
     }
-}
-
-/// Capitalizes a message and ends it with a period. It leaves out the file's syntax, which the editor hides.
-pub(super) fn sentence(message: &str) -> String {
-    let message = message.split(", since the kind is ").next().unwrap_or(message);
-    let message = message.replace("[[…", "").replace("[[", "").replace("]]", "");
-    let mut letters = message.trim_end_matches('.').chars();
-    let first = letters.next().map_or_default(|letter| letter.to_uppercase().to_string());
-    format!("{first}{}.", letters.as_str())
 }
