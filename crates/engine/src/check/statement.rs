@@ -81,6 +81,21 @@ impl Statement {
         format!("{self:#}")
     }
 
+    /// Its text as a clause of another sentence. Only fixed words lose their capital or their full stop, never a name.
+    #[must_use]
+    pub fn clause(mut self) -> String {
+        self.0.retain(|part| !Self(vec![part.clone()]).to_string().is_empty());
+        if let Some(Part::Words(words)) = self.0.last_mut() {
+            *words = words.trim_end_matches('.');
+        }
+        if let Some(Part::Words(words)) = self.0.first()
+            && let Some((initial, rest)) = words.split_at_checked(1)
+        {
+            self.0[0] = Part::Quote(initial.to_lowercase() + rest);
+        }
+        self.to_string()
+    }
+
     /// Its claims, in order.
     pub fn claims(&self) -> impl Iterator<Item = &Claim> {
         self.0.iter().filter_map(|part| if let Part::Claim(claim) = part { Some(claim) } else { None })

@@ -19,7 +19,7 @@ use super::idle::injection;
 use super::in_flight::WritesInFlight;
 use super::probe::losses;
 use super::reason::Reason;
-use super::report::{Harm, as_clause};
+use super::report::Harm;
 use crate::analysis::adjustable::adjustable_groups;
 use crate::analysis::experiment::settling::{settling_limit, settling_time};
 use crate::analysis::experiment::{Action, Awaited, NOTES, Request, Trial};
@@ -101,7 +101,7 @@ impl DuringCase {
         let harmed = |(file, reason): (&String, &String)| {
             (
                 Harmed::new(Harm::LosesData, None, file),
-                Reason::by_writes(format!("clients keep writing while the fault lasts ({})", as_clause(reason))),
+                Reason::by_writes(format!("clients keep writing while the fault lasts ({reason})")),
             )
         };
         if lost.is_empty() {

@@ -16,7 +16,7 @@ use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms, stopped};
 use super::probe::{self, Subjects};
 use super::reason::Reason;
-use super::report::{self, Harm};
+use super::report::Harm;
 use crate::analysis::experiment::recovery::{restoration, restored};
 use crate::analysis::experiment::{Action, Trial};
 
@@ -129,10 +129,7 @@ fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> (Harms, Ve
         let row = initial.rows.iter().find(|row| row.name == file);
         let own = row.and_then(|row| reason_of_loss(row, &hit).or_else(|| discarded_copies(world, row, &hit)));
         destroyed.extend(own.as_ref().map(|_| file.clone()));
-        (
-            Harmed::new(Harm::LosesData, None, &file),
-            Reason::by_faults(own.map_or_else(|| report::as_clause(&reason), |own| own.to_string())),
-        )
+        (Harmed::new(Harm::LosesData, None, &file), Reason::by_faults(own.map_or(reason, |own| own.to_string())))
     });
     (losses.collect(), destroyed)
 }

@@ -83,10 +83,10 @@ fn stratified_sample(world: &World, rows: Vec<LedgerRow>, size: usize) -> Vec<Le
     rows.into_iter().enumerate().filter(|(position, _)| chosen.contains(position)).map(|(_, row)| row).collect()
 }
 
-/// The lost files of a world, each with the reason.
+/// The lost files of a world, each with the reason as a clause.
 pub(crate) fn losses(world: &World) -> BTreeMap<String, String> {
     let rows = world.ledger().rows.into_iter().filter(|row| row.verdict == Verdict::LostAcknowledged);
-    rows.map(|row| (row.name, row.reason)).collect()
+    rows.map(|row| (row.name, world.ledger_reason(row.file).1.clause())).collect()
 }
 
 /// Whether a stopped server still has a lost write on its disk, and will discard it only when it returns.

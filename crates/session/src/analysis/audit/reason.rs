@@ -5,7 +5,7 @@ use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{EventKind, World};
 
-use super::report::{Mechanism, as_clause};
+use super::report::Mechanism;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Reason {
@@ -49,7 +49,7 @@ pub(super) fn offline_reason(world: &World, file: FileId) -> Option<String> {
     let (verdict, reason) = world.ledger_reason(file);
     let is_offline =
         verdict == Verdict::Unavailable && reason.claims().any(|claim| matches!(claim, Claim::StoppedHolders { .. }));
-    is_offline.then(|| as_clause(&reason.to_string()))
+    is_offline.then(|| reason.clause())
 }
 
 /// Why no write can succeed, if fewer servers are running than its quorum needs. Which of them the client asked first

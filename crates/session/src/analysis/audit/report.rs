@@ -249,18 +249,6 @@ fn list<T: std::fmt::Display>(items: &[T]) -> String {
     }
 }
 
-/// Turns a sentence into a clause. It drops the full stop, and lowercases the first letter unless it starts a name.
-pub(super) fn as_clause(sentence: &str) -> String {
-    let clause = sentence.trim_end_matches('.');
-    let mut characters = clause.chars();
-    match (characters.next(), characters.clone().next()) {
-        (Some(first), Some(second)) if second.is_lowercase() => {
-            first.to_lowercase().collect::<String>() + characters.as_str()
-        }
-        _ => clause.to_owned(),
-    }
-}
-
 fn capital(text: &str) -> String {
     let mut characters = text.chars();
     characters.next().map_or_else(String::new, |first| first.to_uppercase().collect::<String>() + characters.as_str())
