@@ -175,6 +175,17 @@ fn a_remedy_claims_only_the_faults_that_were_tried() {
 }
 
 #[test]
+fn a_find_is_named_after_the_searched_scenario() {
+    let title = |file: &str| {
+        let text = "version = 2\ntitle = 'Shop: a test'\nprotocol.acks = 'none'";
+        let searched = Session::new(&Arc::new(Scenario::parse(file, text).expect("it is valid")), 1);
+        find(&searched, SearchSettings::default()).scenario.title.clone()
+    };
+    assert_eq!(title("shop.toml"), "Shop: a test: a loss of an acknowledged write");
+    assert_eq!(title("shop-failure.toml"), "Found by a search: a loss of an acknowledged write");
+}
+
+#[test]
 fn a_story_names_no_version_before_it_is_written() {
     let found = found("no fencing");
     let first = |text: &str| found.steps.iter().position(|step| step.text.contains(text));

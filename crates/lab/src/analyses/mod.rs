@@ -14,7 +14,6 @@ use yew::prelude::*;
 use self::why::Question;
 use crate::act::{Act, AnalysisAct, BranchAct, Dialog, HistorySource, PlaybackAct};
 use crate::browser::slice;
-use crate::design;
 use crate::effect::{Effect, Effects, Toast};
 use crate::labels::Shared;
 
@@ -48,7 +47,6 @@ impl Analyses {
                 out.send(Act::Open(Dialog::Search(resumed.unwrap_or_else(|| Searched::new(session, place)))));
             }
             AnalysisAct::Watch(scenario) => {
-                let scenario = design::named_after(session.scenario(), scenario);
                 if let Some(Dialog::Search(search)) = dialog {
                     self.watched = Some(WatchedFind { scenario: Arc::clone(&scenario), search: search.clone() });
                 }

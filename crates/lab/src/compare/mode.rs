@@ -117,7 +117,6 @@ impl ComparisonMode {
                 Move::BeforeAndAfter(runs) => {
                     out.push(Effect::HideDialog);
                     self.open(None, branches, out);
-                    let runs = runs.map(|run| design::named_after(branches.session().scenario(), run));
                     self.state = self.state.take().map(|state| state.with_fix(runs));
                     return;
                 }

@@ -173,19 +173,6 @@ pub(crate) fn is_find(scenario: &Scenario) -> bool {
     scenario.slug.ends_with("-failure")
 }
 
-/// A search's find, with the name of the searched run in its title.
-pub(crate) fn named_after(searched: &Scenario, find: Arc<Scenario>) -> Arc<Scenario> {
-    let Some(failure) = find.title.strip_prefix("Found by a search: ") else { return find };
-    let name = match searched.title.rsplit_once(": a ") {
-        Some((name, _)) if is_find(searched) => name,
-        _ => searched.title(),
-    };
-    // Links and saved runs hold the source, so the title has to be there.
-    let line = |title: &str| format!("title = {}", toml_string(title));
-    let source = find.source.replacen(&line(&find.title), &line(&format!("{name}: {failure}")), 1);
-    Scenario::parse_with(&find.file_name(), &source, &find.overrides).map_or(find, Arc::new)
-}
-
 /// Whether a run began with *New cluster*.
 pub(crate) fn is_own(session: &Session) -> bool {
     session.scenario().slug == SLUG

@@ -6,7 +6,10 @@ use replicarium_engine::check::Invariant;
 use replicarium_engine::replication::counted;
 use replicarium_engine::text::shortened;
 use replicarium_engine::world::EventKind;
-use replicarium_scenario::{Scenario, StepMoment, TEXT_LIMIT_CHARACTERS, TimedCommand, toml_string};
+use replicarium_scenario::{
+    STEP_TEXT_LIMIT_CHARACTERS, Scenario, StepMoment, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TimedCommand,
+    toml_string,
+};
 
 use super::fault::is_counted;
 use super::origin::Origin;
@@ -58,7 +61,13 @@ pub struct Counterexample {
 }
 
 impl Counterexample {
-    pub(super) fn new(origin: &Origin, shrinker: &Shrinker, is_minimal: bool) -> Result<Option<Self>, SearchError> {
+    /// `name` begins its title.
+    pub(super) fn new(
+        origin: &Origin,
+        shrinker: &Shrinker,
+        name: Option<&str>,
+        is_minimal: bool,
+    ) -> Result<Option<Self>, SearchError> {
         let trial = &shrinker.best;
         let schedule = shrinker.number;
         let Some(failure) = trial.failure else { return Ok(None) };
@@ -67,16 +76,12 @@ impl Counterexample {
         let violation = session.violations().get(origin.session.violations().len());
         let violation = if failure.goal == SearchGoal::Invariant { violation } else { None };
         let invariant = violation.map(|violation| violation.invariant);
-        let (cause, explained) = match violation {
+        let Account { summary: cause, headline: gist, steps: explained } = match violation {
             Some(violation) => {
                 let fact = session.named(violation.sentence.trim_end_matches('.').to_owned());
-                (
-                    format!(
-                        "{fact}. The invariant requires this: {}",
-                        session.reword(violation.invariant.sentence().to_owned())
-                    ),
-                    vec![],
-                )
+                let rule = session.reword(violation.invariant.sentence().to_owned());
+                let headline = format!("{fact}.");
+                Account { summary: format!("{headline} The invariant requires this: {rule}"), headline, steps: vec![] }
             }
             None => explain(session, target, failure),
         };
@@ -100,12 +105,13 @@ impl Counterexample {
             ""
         };
         let head = format!(
-            "{show}title = \"Found by a search: a {}\"\nteaches = {}\nstory = {}\n",
-            failure.goal.noun(),
+            "{show}title = {}\nteaches = {}\nstory = {}\n",
+            toml_string(&title(name, failure.goal)),
             story::fitted(&sentence, TEXT_LIMIT_CHARACTERS),
             story::fitted(&why, TEXT_LIMIT_CHARACTERS)
         );
-        let tail = expectation(failure.goal, &target.name) + &story::tables(session, &steps, session.now(), &why);
+        let conclusion = [&why, &cause].into_iter().find(|text| fits_step(text)).unwrap_or(&gist);
+        let tail = expectation(failure.goal, &target.name) + &story::tables(session, &steps, session.now(), conclusion);
         let scenario = script::test_scenario(session, &head, &tail)?;
         let goal = failure.goal;
         let file = target.name.clone();
@@ -132,7 +138,8 @@ impl Counterexample {
     pub fn with_remedy(self, remedies: &RemedySearch) -> Self {
         let end = self.scenario.presentation.steps.last().map(|step| step.moment);
         let (Some(StepMoment::Time(end)), Some(remedy)) = (end, remedies.remedy()) else { return self };
-        let step = story::table(end, &format!("**Remedy:** {}", remedy.advice));
+        let advice = Some(format!("**Remedy:** {}", remedy.advice)).filter(|text| fits_step(text));
+        let step = story::table(end, &advice.unwrap_or_else(|| format!("**Remedy:** {}.", remedy.fix.title())));
         let scenario = Scenario::parse(&self.scenario.file_name(), &format!("{}{step}", self.scenario.source));
         Self { scenario: scenario.map_or_else(|_| Arc::clone(&self.scenario), Arc::new), ..self }
     }
@@ -159,7 +166,25 @@ fn fault_labels(origin: &Origin, trial: &ScheduleRun) -> Vec<String> {
     faults.map(label).map(|label| trial.session.named(label)).collect()
 }
 
-fn explain(session: &Session, target: &Target, failure: ReachedGoal) -> (String, Vec<Step>) {
+fn fits_step(text: &str) -> bool {
+    text.chars().count() <= STEP_TEXT_LIMIT_CHARACTERS
+}
+
+fn title(name: Option<&str>, goal: SearchGoal) -> String {
+    let named = name.map(|name| format!("{name}: a {}", goal.noun()));
+    let named = named.filter(|title| title.chars().count() <= TITLE_LIMIT_CHARACTERS);
+    named.unwrap_or_else(|| format!("Found by a search: a {}", goal.noun()))
+}
+
+/// How a failure came about.
+struct Account {
+    summary: String,
+    /// For a step that has no room for the summary.
+    headline: String,
+    steps: Vec<Step>,
+}
+
+fn explain(session: &Session, target: &Target, failure: ReachedGoal) -> Account {
     let explanation = match (failure.goal, failure.probe) {
         // A service whose last call has succeeded is down for its other calls.
         (SearchGoal::Outage, Some(probe)) => session
@@ -170,7 +195,11 @@ fn explain(session: &Session, target: &Target, failure: ReachedGoal) -> (String,
         (SearchGoal::Linearizability, _) => Some(session.explain_anomaly_from_events(&target.name)),
         _ => session.explain_from_events(&target.name).ok(),
     };
-    explanation.map_or_else(|| (format!("This is a {}.", failure.goal.noun()), vec![]), |why| (why.summary, why.steps))
+    let plain = || format!("This is a {}.", failure.goal.noun());
+    explanation.map_or_else(
+        || Account { summary: plain(), headline: plain(), steps: vec![] },
+        |why| Account { summary: why.summary, headline: why.headline, steps: why.steps },
+    )
 }
 
 fn restore(session: &Session, file: &str) -> Option<String> {

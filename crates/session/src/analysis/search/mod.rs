@@ -86,6 +86,8 @@ enum SearchStage {
 
 /// A search in progress. It can be dropped, or asked for its result, at any time.
 pub struct Search {
+    /// The title of the searched scenario, unless a search has written that too.
+    name: Option<String>,
     settings: SearchSettings,
     shard: Shard,
     stage: SearchStage,
@@ -102,7 +104,7 @@ impl Search {
         let past = script::past_scenario(session)?;
         let opening = Opening::like_until(&past, session.seed(), Vec::new(), session.now().since(session.start()));
         let stage = SearchStage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
-        Ok(Self { settings, shard: Shard::WHOLE, stage, is_stopped: false })
+        Ok(Self::with_stage(session, settings, stage))
     }
 
     /// Like [`Self::new`], but from the start of the session's scenario, before any of its planned commands.
@@ -113,7 +115,13 @@ impl Search {
         settings.validate()?;
         let opening = Opening::new(&script::design_scenario(session)?, session.seed());
         let stage = SearchStage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
-        Ok(Self { settings, shard: Shard::WHOLE, stage, is_stopped: false })
+        Ok(Self::with_stage(session, settings, stage))
+    }
+
+    fn with_stage(session: &Session, settings: SearchSettings, stage: SearchStage) -> Self {
+        let scenario = session.scenario();
+        let name = (scenario.slug != scenario.failure_slug()).then(|| scenario.title.clone());
+        Self { name, settings, shard: Shard::WHOLE, stage, is_stopped: false }
     }
 
     /// Tries only every `count`-th schedule, from the one with the number `first` on. The result is that of the whole
@@ -174,7 +182,8 @@ impl Search {
             coverage.note_opening_find();
         }
         let is_complete = is_early || explorer.is_exhausted();
-        let found = shrinker.map(|shrinker| Counterexample::new(&explorer.origin, shrinker, has_ended));
+        let found =
+            shrinker.map(|shrinker| Counterexample::new(&explorer.origin, shrinker, self.name.as_deref(), has_ended));
         let counterexample = found.transpose()?.flatten();
         let mut sentences = Vec::new();
         if !is_complete {

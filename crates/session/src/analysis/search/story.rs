@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
+use replicarium_engine::event::label;
 use replicarium_engine::replication::{Describe as _, Importance, Property};
 use replicarium_engine::sim::{EventId, NodeId, OperationId, Span, Time};
 use replicarium_engine::text::turns_direction;
@@ -50,6 +51,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
         event.kind.is_read_of_instance() || call_of(&event.kind).is_some_and(|call| !requests.contains(&call))
     };
     let mut leader = target.roles.leader;
+    let mut last: Option<Event> = None;
     let mut untold_retries = count_retries(session, known);
     let events = session.events().skip(session.events().before_time(session.start()).len());
     for event in events.iter().skip_while(|event| event.id < first.map_or(own, |first| first.min(own))) {
@@ -80,16 +82,29 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
             }
             None => continue,
         };
+        let sentence = last.as_ref().and_then(|last| repeated_request(session, last, &event)).unwrap_or(sentence);
         let traits = Traits::from_kind(&event.kind);
         let node = if let Place::At(node @ NodeId::Server(_)) = traits.place { Some(node) } else { None };
         add(&mut steps, event.at.since(session.start()), &sentence, node);
         if let Some(step) = steps.last_mut() {
             step.is_coordinated |= traits.place == Place::Coordinator && traits.sort == Sort::Decision;
         }
+        last = Some(event);
     }
     // Two are left for the conclusion and the remedy.
     steps.drain(..steps.len().saturating_sub(STEPS_LIMIT - 2));
     steps
+}
+
+/// The sentence for a request that is like the one just before it.
+fn repeated_request(session: &Session, last: &Event, event: &Event) -> Option<String> {
+    let request = |event: &Event| match event.kind {
+        EventKind::OperationStarted { client, kind, file, .. } => Some((event.at, client, kind, file)),
+        _ => None,
+    };
+    let (_, client, _, file) = request(event).filter(|own| request(last) == Some(*own))?;
+    let asks = label(&event.kind, &|file| session.file_name(file));
+    Some(session.named(format!("{client} {asks} {} again.", session.file_name(file))))
 }
 
 fn retried(event: &Event) -> Option<OperationId> {
@@ -139,14 +154,10 @@ fn is_narrated(event: &Event, target: &Target) -> bool {
 /// Events at the same time share a step.
 pub(super) fn add(steps: &mut Vec<CounterexampleStep>, at: Span, sentence: &str, node: Option<NodeId>) {
     let fits = |last: &&mut CounterexampleStep| {
-        last.at == at
-            && last.text.chars().count() + sentence.chars().count() + " again".len() < STEP_TEXT_LIMIT_CHARACTERS
+        last.at == at && last.text.chars().count() + sentence.chars().count() < STEP_TEXT_LIMIT_CHARACTERS
     };
     match steps.last_mut().filter(fits) {
         Some(last) => {
-            let is_repeated = last.text.ends_with(sentence);
-            let sentence =
-                if is_repeated { format!("{} again.", sentence.trim_end_matches('.')) } else { sentence.to_owned() };
             last.text = format!("{} {sentence}", last.text);
             let new = node.filter(|node| !last.nodes.contains(node));
             last.nodes.extend(new);
@@ -185,13 +196,13 @@ pub(super) fn table(at: Span, text: &str) -> String {
     format!("\n[[step]]\ntime = \"{}\"\ntext = {}\n", exact_span(at), fitted(text, STEP_TEXT_LIMIT_CHARACTERS))
 }
 
-/// A text as a TOML string of at most `limit` characters. If it is longer, it keeps its first sentences.
+/// A text as a TOML string of at most `limit` characters. If it is longer, it ends in an ellipsis.
 pub(super) fn fitted(text: &str, limit: usize) -> String {
     let mut text: String = text.chars().filter(|letter| !turns_direction(*letter)).collect();
     if text.chars().count() > limit
         && let Some((end, _)) = text.char_indices().nth(limit - 1)
     {
-        text = text[..end].rfind(". ").map_or_else(|| format!("{}…", &text[..end]), |stop| text[..=stop].to_owned());
+        text.replace_range(end.., "…");
     }
     toml_string(&text)
 }

@@ -116,8 +116,8 @@ fn closing_a_shared_comparison_opens_run_a_unless_the_visitor_has_work() {
 }
 
 #[test]
-fn a_watched_find_has_the_name_of_its_cluster_and_opens_at_its_first_step_without_advice() {
-    let text = "version = 2\ntitle = \"Found by a search: a loss\"\ncluster.servers = 3\n\
+fn a_watched_find_opens_at_its_first_step_without_advice() {
+    let text = "version = 2\ntitle = \"My cluster: a loss\"\ncluster.servers = 3\n\
                 step = [{ text = 'Look', time = '2 s' }]";
     let find = Arc::new(Scenario::parse("my-cluster-failure.toml", text).unwrap());
     let mut lab = new_cluster("primary-replica", 3);
