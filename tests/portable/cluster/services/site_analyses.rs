@@ -123,6 +123,7 @@ fn the_search_names_only_the_parts_that_it_has_left_out() {
     assert!(all_clear(&[FILE, READER]).contains("router"));
     let balanced = all_clear(&["cluster = { servers = 4, coordinator_servers = ['S4'] }", BALANCED]);
     assert!(!balanced.contains("router") && !balanced.contains("only run the coordinator"), "{balanced}");
+    assert!(balanced.contains("but outages during a fault"), "its lone balancer is no find: {balanced}");
     let apart =
         all_clear(&["cluster = { tiers.db = ['S1', 'S2'], file_tier = 'db', coordinator_servers = ['S3'] }", FILE]);
     assert!(apart.contains("the servers that only run the coordinator"), "{apart}");

@@ -87,11 +87,6 @@ impl Origin {
         }
         let (targets, omissions) = targets::choose(&mut session, settings, planned)?;
         let can_overload = targets.iter().any(|target| overloadable.contains(&target.name));
-        if can_overload && settings.goals.contains(&SearchGoal::Overload) {
-            notes.push("A service was allowed to be down while the faults lasted, but not overloaded.".to_owned());
-        } else if targets.iter().any(|target| target.file.is_none()) {
-            notes.push("A service only had to answer again once the faults had ended.".to_owned());
-        }
         if !can_overload && settings.goals == [SearchGoal::Overload] {
             return Err(SearchError::NoCapacity);
         }

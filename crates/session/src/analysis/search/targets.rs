@@ -123,6 +123,10 @@ pub(super) fn choose(
     if settings.goals.iter().any(|goal| matches!(goal, SearchGoal::Outage | SearchGoal::Overload)) {
         let services = world.service_names().filter(|name| !is_examined(name));
         omissions.extend(services.map(|name| Omission::NamedService(name.to_owned())));
+        // A lone instance or load balancer is back once its fault has ended, which is when outages are judged.
+        if targets.iter().any(|target| target.file.is_none()) {
+            omissions.push(Omission::Cases("outages during a fault".to_owned()));
+        }
         omissions.extend(world.has_routed_service().then_some(Omission::Router));
         let is_hit = |server| targets.iter().any(|target| target.roles.members.contains(server));
         if !world.settings().coordinator_servers.iter().all(is_hit) {
