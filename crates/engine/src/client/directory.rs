@@ -178,6 +178,14 @@ impl Directory {
         }
     }
 
+    /// Forgets a primary that has left the cluster, unless the coordinator will name its successor. A router and the
+    /// client of an unmanaged group learn of that in other ways.
+    pub(super) fn on_removed(&mut self, server: ServerId, is_subscribed: impl Fn(GroupId) -> bool) {
+        for (group, entry) in self.groups.iter_mut().filter(|(_, entry)| !entry.is_fixed && entry.route.is_none()) {
+            entry.primary.take_if(|primary| *primary == server && !is_subscribed(*group));
+        }
+    }
+
     /// A timeout may mean that the primary has changed. An instance has looked that up with each retry of its read, so
     /// it keeps what it knows in case the coordinator is down.
     pub(super) fn on_time_out(&mut self, group: GroupId, asked: Option<ServerId>) {

@@ -262,6 +262,10 @@ impl Client {
         self.directory.on_recovered(server);
     }
 
+    pub(crate) fn on_removed(&mut self, server: ServerId, is_subscribed: impl Fn(GroupId) -> bool) {
+        self.directory.on_removed(server, is_subscribed);
+    }
+
     /// Drops all pending operations. Late answers to them are ignored.
     pub(crate) fn forget_operations(&mut self) {
         self.pending.clear();

@@ -401,6 +401,10 @@ impl Coordinator {
         self.notify_client(client, group, out);
     }
 
+    pub(crate) fn has_subscriber(&self, client: NodeId, group: GroupId) -> bool {
+        self.subscribers.get(&group).is_some_and(|clients| clients.contains(&client))
+    }
+
     pub(crate) fn on_message(
         &mut self,
         now: Time,

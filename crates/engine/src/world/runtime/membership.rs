@@ -94,6 +94,12 @@ impl World {
         let lost = self.cluster.network.remove(NodeId::Server(server), self.now);
         self.emit_all(lost);
         self.update_client_neighbours();
+        // A coordinator node that has restarted no longer knows which clients to tell of the new primary.
+        let nodes = &self.cluster.coordinators;
+        let is_subscribed = |client, group| {
+            nodes.ids().filter_map(|id| nodes.get(id)).any(|node| node.has_subscriber(NodeId::Client(client), group))
+        };
+        self.cluster.clients.on_removed(server, is_subscribed);
         self.settle_all_members();
         self.with_coordinators(|node, now, out| node.remove_server(now, server, out));
     }

@@ -138,6 +138,12 @@ impl Clients {
         }
     }
 
+    pub fn on_removed(&mut self, server: ServerId, is_subscribed: impl Fn(ClientId, GroupId) -> bool) {
+        for (id, entry) in &mut self.all {
+            entry.client.on_removed(server, |group| is_subscribed(*id, group));
+        }
+    }
+
     /// Stops all workloads, and drops all pending operations.
     pub fn silence(&mut self) {
         self.stop_workloads();

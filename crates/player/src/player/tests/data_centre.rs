@@ -1,6 +1,7 @@
 //! The guide *Survive a data centre*.
 
-use replicarium_engine::world::ServiceOption;
+use replicarium_engine::sim::{Content, ServerId, Span};
+use replicarium_engine::world::{Command, OutcomeView, Placement, ServiceOption};
 use replicarium_table::visitors::Answer;
 use replicarium_table::website::WebsiteGuide;
 
@@ -92,4 +93,28 @@ fn the_puzzle_is_not_solved_by_removing_the_balancer() {
     visitor.open_step(5);
     visitor.give(visitor.service().with_option(ServiceOption::Balancer(Vec::new())));
     assert_eq!(visitor.await_offer(), "Set up this step");
+}
+
+/// The guide's power cuts restart the coordinator node that would have told the client of the next primary.
+#[test]
+fn a_write_finds_the_new_primary_after_the_old_one_was_removed() {
+    let mut visitor = Visitor::at_data_centre();
+    visitor.open_step(4);
+    while visitor.step() == Some(4) {
+        let label = visitor.await_offer();
+        visitor.press_offer(&label);
+    }
+    visitor.send(RunMessage::Seek(1.0));
+    assert_eq!(visitor.row("notes.txt").primary, Some(ServerId(2)));
+    visitor.give(Command::RemoveServer { server: ServerId(2) });
+    visitor.send(RunMessage::Seek(1.0));
+    assert!(visitor.grid().column(ServerId(2)).is_none());
+
+    let mut session = visitor.session().clone();
+    let content = Content::new(b"Meet at 8");
+    let write = Command::Write { file: "notes.txt".to_owned(), content, placement: Placement::EveryServer };
+    let write = session.apply(write).unwrap();
+    session.advance(session.now() + Span::from_millis(500));
+    let outcome = session.view().operations.into_iter().find(|one| Some(one.id) == write).unwrap().outcome;
+    assert!(matches!(outcome, OutcomeView::Ok { .. }), "{outcome:?}");
 }
