@@ -2,7 +2,7 @@
 //! is first seen on the servers, or when it is acknowledged.
 
 use core::cmp::Reverse;
-use core::ops::Range;
+use core::ops::{Bound, Range};
 use std::sync::Arc;
 
 use rpds::VectorSync;
@@ -266,6 +266,12 @@ impl Journal {
     /// Every file that has an entry.
     pub fn file_ids(&self) -> impl Iterator<Item = FileId> {
         self.losses.iter().map(|(file, _)| *file)
+    }
+
+    /// Like [`Self::file_ids`]. With `only`, it leaves out all other files without looking at them.
+    pub fn selected_files(&self, only: Option<FileId>) -> impl Iterator<Item = FileId> {
+        let bound = only.map_or(Bound::Unbounded, Bound::Included);
+        self.losses.range((bound, bound)).map(|(file, _)| *file)
     }
 
     pub fn point_at(&self, at: Time) -> Point {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::journal::{Journal, Point};
 use super::step::Waited;
-use crate::check::LostWrite;
+use crate::check::{LostWrite, WriteHistory};
 use crate::event::RestoreFailure;
 use crate::notation::shown;
 use crate::replication::counted;
@@ -42,6 +42,16 @@ pub(crate) struct Restore {
 impl Restore {
     pub fn covers(&self, file: FileId) -> bool {
         self.file.is_none_or(|only| only == file) && self.skipped.get(&file) != Some(&None)
+    }
+
+    /// The files that it covers, of those that clients have written.
+    pub fn written_files(&self, history: &WriteHistory) -> VecDeque<FileId> {
+        let mut files: VecDeque<FileId> = match self.file {
+            Some(only) => history.has_file(only).then_some(only).into_iter().collect(),
+            None => history.files().collect(),
+        };
+        files.retain(|file| self.covers(*file));
+        files
     }
 
     /// Whether an operation may change a file. Earlier writes end before the restore begins to write.
@@ -179,7 +189,7 @@ impl Recovery {
     pub(crate) fn count_losses(&mut self, journal: &Journal, restore: &Restore) {
         self.lost_writes = 0;
         self.rolled_back = 0;
-        for file in journal.file_ids().filter(|file| restore.covers(*file)) {
+        for file in journal.selected_files(restore.file).filter(|file| restore.covers(*file)) {
             let write = restore.write_of(file);
             self.count_lost_writes(journal, restore, file, write.point);
             let later = journal

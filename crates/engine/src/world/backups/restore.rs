@@ -75,11 +75,12 @@ impl Backups {
         let backup = source.settings.name.clone();
         let point_of = |file| source.point_of(&self.journal, file, plan.point);
         let point = file.and_then(point_of).unwrap_or(plan.point).at.since(start);
-        let points = self.journal.file_ids().map(|file| (file, point_of(file)));
+        let points = self.journal.selected_files(file).map(|file| (file, point_of(file)));
         let last_copied = |file| source.last_copied(file, plan.point).unwrap_or(Point { at: start, length: 0 });
         let is_outdated =
             |file: &FileId| self.journal.count_changes(*file, last_copied(*file).length..plan.point.length) > 0;
-        let outdated: Vec<FileId> = self.journal.file_ids().filter(|one| file.is_none() && is_outdated(one)).collect();
+        let outdated: Vec<FileId> =
+            if file.is_none() { self.journal.file_ids().filter(is_outdated).collect() } else { Vec::new() };
         let unrecoverable = outdated.iter().filter(|file| point_of(**file).is_none() && assessor.is_data_lost(**file));
         let started = match file {
             Some(file) => EventKind::FileRestoreStarted { file, backup: backup.clone(), point },
@@ -131,13 +132,13 @@ impl Backups {
         let Some(restore) = &mut self.restore else { return RestoreProgress::Finished };
         // Earlier writes have to end first, or they could overwrite what is restored.
         if restore.queue.is_none() && !requests.files_under_way().any(|file| restore.covers(file)) {
-            restore.queue = Some(history.files().filter(|file| restore.covers(*file)).collect());
+            restore.queue = Some(restore.written_files(history));
         }
         let is_idle = restore.in_flight.is_empty();
         if is_idle && restore.queue.as_ref().is_some_and(VecDeque::is_empty) {
             RestoreProgress::Finished
         } else if is_idle && now.since(restore.progress_at) > attempt_time(cluster).times(ATTEMPTS) {
-            let covered = history.files().filter(|file| restore.covers(*file)).count();
+            let covered = restore.written_files(history).len();
             if let Some(left) = restore.queue.as_ref().filter(|left| left.len() < covered)
                 && let Some(recovery) = self.recoveries.last_mut()
             {

@@ -103,7 +103,7 @@ impl Backup {
     /// How long it takes to read the snapshot and the log, and to replay the log. A delayed replica only replays.
     pub fn read_time(&self, journal: &Journal, RestorePlan { base, point }: RestorePlan, only: Option<FileId>) -> Span {
         let is_needed = |entry: &&Entry| only.is_none_or(|file| file == entry.file);
-        let needed = self.stored(journal, base, point).filter(is_needed);
+        let needed = self.stored(journal, RestorePlan { base, point }, only);
         let bytes: u64 = if self.settings.delay.is_some() { 0 } else { needed.map(Entry::size_bytes).sum() };
         let transfer = bytes.saturating_mul(1_000_000).div_ceil(self.settings.bandwidth_bytes_per_second.max(1));
         let changes = journal.entries(base.length..point.length).filter(is_needed).count();
@@ -111,8 +111,8 @@ impl Backup {
     }
 
     pub fn stored_bytes(&self, journal: &Journal, now: Time) -> u64 {
-        let entries = |segment: &Segment| self.stored(journal, self.base(*segment, journal, now), segment.end);
-        self.segments.iter().flat_map(entries).map(Entry::size_bytes).sum()
+        let whole = |segment: &Segment| RestorePlan { base: self.base(*segment, journal, now), point: segment.end };
+        self.segments.iter().flat_map(|segment| self.stored(journal, whole(segment), None)).map(Entry::size_bytes).sum()
     }
 
     /// Returns whether it held anything.
@@ -159,11 +159,18 @@ impl Backup {
             .filter(|entry| entry.content.is_some())
     }
 
-    /// The files at `base`, and the changes from there to `end`.
-    fn stored<'a>(&self, journal: &'a Journal, base: Point, end: Point) -> impl Iterator<Item = &'a Entry> {
+    /// The files at the plan's base, and the changes from there to its point, of one file or of all.
+    fn stored<'a>(
+        &self,
+        journal: &'a Journal,
+        RestorePlan { base, point: end }: RestorePlan,
+        only: Option<FileId>,
+    ) -> impl Iterator<Item = &'a Entry> {
         let length = move |file, point| self.point_of(journal, file, point).map_or(0, |point| point.length);
-        let values = journal.file_ids().flat_map(move |file| journal.restored_values(file, length(file, base)));
+        let values =
+            journal.selected_files(only).flat_map(move |file| journal.restored_values(file, length(file, base)));
         let log = (base.length..).zip(journal.entries(base.length..end.length));
+        let log = log.filter(move |(_, entry)| only.is_none_or(|file| file == entry.file));
         values.chain(log.filter(move |(index, entry)| *index < length(entry.file, end)).map(|(_, entry)| entry))
     }
 
