@@ -86,6 +86,22 @@ fn ten_times_the_files_take_about_ten_times_the_memory() {
     assert!(many.count_total < 20 * few.count_total, "{few:?} for 100 files, {many:?} for 1,000");
 }
 
+/// Encoding the error's link would copy every command, and a view would assess every file.
+#[test]
+fn an_error_and_a_disk_fault_take_no_more_allocations_in_a_long_run() {
+    let count_after = |files| {
+        let mut cluster = Cluster::builder().adjustable(false).build().expect("the design is valid");
+        (0..files).try_for_each(|file| cluster.write(&format!("f{file}"), "x")).expect("nothing fails");
+        let measured = allocation_counter::measure(|| {
+            cluster.read("none").expect_err("there is no such file");
+            cluster.fill_disk("S2").expect("the server exists");
+        });
+        measured.count_total
+    };
+    let [short, long] = [3, 300].map(count_after);
+    assert!(long < short + 50, "{short} allocations after 3 files, {long} after 300");
+}
+
 /// An instance remembers each call until its client gives up, and the saved worlds share these calls.
 #[test]
 fn ten_times_the_traffic_takes_about_ten_times_the_memory() {

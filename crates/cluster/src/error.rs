@@ -1,8 +1,9 @@
 //! Why a call failed, and how to replay its run.
 
 use std::fmt;
+use std::sync::Arc;
 
-use replicarium_session::LinkError;
+use crate::replay::Replay;
 
 /// The kind of an [`Error`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,7 +57,7 @@ pub struct Error {
     kind: ErrorKind,
     reason: String,
     values: Vec<Vec<u8>>,
-    replay: Option<Box<Result<String, LinkError>>>,
+    replay: Option<Arc<Replay>>,
 }
 
 impl Error {
@@ -68,8 +69,8 @@ impl Error {
         Self { values, ..self }
     }
 
-    pub(crate) fn with_replay(self, link: Result<String, LinkError>) -> Self {
-        Self { replay: Some(Box::new(link)), ..self }
+    pub(crate) fn with_replay(self, replay: Replay) -> Self {
+        Self { replay: Some(Arc::new(replay)), ..self }
     }
 
     /// Its kind.
@@ -94,14 +95,14 @@ impl Error {
     /// is too large for a link.
     #[must_use]
     pub fn link(&self) -> Option<&str> {
-        self.replay.as_deref()?.as_deref().ok()
+        self.replay.as_ref()?.address().ok()
     }
 }
 
 impl fmt::Display for Error {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.reason)?;
-        match self.replay.as_deref() {
+        match self.replay.as_deref().map(Replay::address) {
             Some(Ok(link)) => write!(formatter, "\nReplay: {link}"),
             Some(Err(cause)) => write!(formatter, "\nThere is no replay, because {cause}."),
             None => Ok(()),

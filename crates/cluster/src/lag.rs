@@ -4,9 +4,7 @@ use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::GroupPlacement;
 use replicarium_engine::sim::{FileId, GroupId, ServerId};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{
-    Advice, FileDescription, HolderView, MAIN_GROUP, ServerStatus, ServiceDescription, World,
-};
+use replicarium_engine::world::{Advice, FileDescription, HolderView, MAIN_GROUP, ServiceDescription, World};
 
 use crate::outcome::is_lost;
 
@@ -205,10 +203,8 @@ fn missing_replacement(world: &World, file: &FileDescription) -> Option<String> 
     if !can_move || !world.servers().any(is_down) || !running_servers(world).any(is_free) {
         return None;
     }
-    let servers = world.view().servers;
-    let killed =
-        servers.iter().find(|server| server.status == ServerStatus::Killed && belongs_on(world, file, server.id))?;
-    Some(format!("no server has taken over {} from {}", world.file_name(file.file), killed.id))
+    let killed = world.servers().find(|server| world.is_killed(*server) && belongs_on(world, file, *server))?;
+    Some(format!("no server has taken over {} from {killed}", world.file_name(file.file)))
 }
 
 fn surplus_copy(world: &World, file: &FileDescription) -> Option<String> {

@@ -6,6 +6,7 @@ mod cluster;
 mod error;
 mod lag;
 mod outcome;
+mod replay;
 
 pub use cluster::{Builder, Cluster, Request, Response, ServiceOptions};
 pub use error::{Error, ErrorKind};

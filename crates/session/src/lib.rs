@@ -16,7 +16,7 @@ pub use session::load_reader_and_judge;
 pub use session::{
     Anomaly, BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,
-    JudgedHistory, LINK_LIMIT_CHARACTERS, LinkError, Opened, Opening, OpeningError, Run, RunIsFull,
+    JudgedHistory, LINK_LIMIT_CHARACTERS, LinkError, LinkSource, Opened, Opening, OpeningError, Run, RunIsFull,
     STAND_IN_ABOVE_BYTES, Session, SharedAddress, StepResult, Stop, StoredBranches, StoredError, Subject, Turn, Visit,
     Witness, command_label, is_this_engine, rewrite_link, rounded_time,
 };

@@ -121,6 +121,19 @@ fn a_false_expectation_has_a_link() -> Outcome {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+fn the_link_of_an_error_ignores_what_happens_later() -> Outcome {
+    let mut cluster = with_file(&Cluster::builder())?;
+    let error = failure(cluster.read("none"), ErrorKind::NotFound);
+    let link = cluster.link()?;
+    cluster.write("a", "two")?;
+    let start = cluster.session().start();
+    cluster.session_mut().seek(start);
+    cluster.kill("S1")?;
+    assert_eq!(error.link(), Some(link.as_str()));
+    Ok(())
+}
+
+#[wasm_bindgen_test(unsupported = test)]
 fn long_contents_are_shown_where_they_differ() -> Outcome {
     let mut cluster = Cluster::new(1)?;
     cluster.write("a", "x".repeat(500) + "old")?;

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use replicarium_consistency::formats::{read, write_json_lines};
 use replicarium_consistency::{AnomalyKind, Answer, Call, Level, Operation, Outcome, check};
 use replicarium_engine::sim::Span;
-use replicarium_scenario::Scenario;
+use replicarium_engine::world::OperationKind;
+use replicarium_scenario::{Condition, Counted, Expectation, Scenario};
 use replicarium_session::analysis::Trouble;
 use replicarium_session::{Fulfilment, HistoryRecorder, Session};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -58,6 +59,31 @@ fn a_missed_expectation_says_what_the_clients_saw() {
     let missed = session.check_expectations().pop().expect("there are three");
     assert_ne!(missed.fulfilment, Fulfilment::Met);
     assert!(missed.sentence.contains(session.consistency().report.sentence().trim_end_matches('.')), "{missed:?}");
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn each_of_several_checks_has_the_result_that_it_has_alone() {
+    let mut conditions = vec![
+        Condition::Availability { least_hundredths: 10_000 },
+        Condition::Latency { kind: OperationKind::Read, percentile: 50, least: None, most: Some(Span::ZERO) },
+        Condition::Count { counted: Counted::Promotions, least: None, most: Some(0) },
+        Condition::Count { counted: Counted::Done, least: None, most: Some(0) },
+    ];
+    conditions.extend(Level::ALL.iter().map(|&level| Condition::Consistency { file: None, level, holds: true }));
+    let stale_reads = Scenario::by_slug("stale-reads").expect("it is built in");
+    for session in [run_text(DIRTY_READ), run(stale_reads)] {
+        let mut checks = Vec::new();
+        let mut alone = Vec::new();
+        for quarters in 0..=4 {
+            let at = Span::from_micros(session.scenario().until.as_micros() * quarters / 4);
+            for condition in &conditions {
+                let check = Expectation { at, condition: condition.clone(), because: String::new() };
+                alone.extend(session.judge(std::slice::from_ref(&check)));
+                checks.push(check);
+            }
+            assert_eq!(session.judge(&checks), alone);
+        }
+    }
 }
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -10,7 +10,7 @@ impl Cluster {
     /// Takes a snapshot in each backup. The setting `backups` declares them, as in `[{ name = "vault" }]`.
     /// A file that can't be copied is an error, but the others are stored all the same.
     pub fn back_up(&mut self) -> Result<(), Error> {
-        let names: Vec<String> = self.session.backups().into_iter().map(|backup| backup.settings.name).collect();
+        let names: Vec<String> = self.session.scenario().backups.iter().map(|backup| backup.name.clone()).collect();
         if names.is_empty() {
             return Err(self.refusal(&CommandError::NoBackups));
         }

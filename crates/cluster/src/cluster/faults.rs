@@ -136,14 +136,14 @@ impl Cluster {
     fn add_disk_fault(&mut self, server: &str, fault: &str) -> Result<(), Error> {
         let mut commands = self.parse_entry(&disk_entry(server, fault))?;
         if let [Command::SetDisk { server, condition }] = &mut commands[..]
-            && let Some(before) = self.session.view().servers.iter().find(|view| view.id == *server)
+            && let Some(before) = self.session.world().disk_condition(*server)
         {
-            if condition.full || before.disk.is_stalled() {
-                condition.slow_factor = before.disk.slow_factor;
+            if condition.full || before.is_stalled() {
+                condition.slow_factor = before.slow_factor;
             }
-            condition.full |= before.disk.full;
+            condition.full |= before.full;
             // *Why* would take a repetition for a second cause.
-            if *condition == before.disk && *condition != DiskCondition::default() {
+            if *condition == before && *condition != DiskCondition::default() {
                 return Ok(());
             }
         }

@@ -15,12 +15,13 @@ use replicarium_engine::sim::{ClientId, FileId, OperationId, Span, Time};
 use replicarium_engine::world::ledger::ServiceVerdict;
 use replicarium_engine::world::{Command, CommandError, Placement, World};
 use replicarium_scenario::{RUN_LIMIT, command_from_line, commands_from_text, shown_span};
-use replicarium_session::{LinkError, Session};
+use replicarium_session::Session;
 use requests::OpenRequest;
 pub use requests::Request;
 pub use services::{Response, ServiceOptions};
 
 use crate::error::{Error, ErrorKind};
+use crate::replay::Replay;
 
 /// The shortest interval between two checks of an awaited state.
 const POLL_INTERVAL: Span = Span::from_millis(10);
@@ -65,7 +66,7 @@ impl Cluster {
 
     /// The address that replays the run so far in the playground.
     pub fn link(&self) -> Result<String, Error> {
-        self.address().map_err(|cause| Error::new(ErrorKind::Limit, cause.to_string()))
+        self.replay().address().map(str::to_owned).map_err(|cause| Error::new(ErrorKind::Limit, cause.to_string()))
     }
 
     /// The virtual time since the cluster was built.
@@ -200,12 +201,12 @@ impl Cluster {
         self.session.check_room().map_err(|cause| Error::new(ErrorKind::Limit, cause.to_string()))
     }
 
-    fn address(&self) -> Result<String, LinkError> {
-        Ok(format!("{}#{}", self.site, self.session.to_checked_link()?))
+    fn replay(&self) -> Replay {
+        Replay::new(&self.site, &self.session)
     }
 
     fn with_replay(&self, error: Error) -> Error {
-        error.with_replay(self.address())
+        error.with_replay(self.replay())
     }
 
     fn error(&self, kind: ErrorKind, reason: impl Into<String>) -> Error {
@@ -217,7 +218,7 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         if std::thread::panicking()
-            && let Ok(link) = self.address()
+            && let Ok(link) = self.link()
         {
             eprintln!("Replay: {link}");
         }

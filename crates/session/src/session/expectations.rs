@@ -4,7 +4,7 @@ use core::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use replicarium_consistency::{Answer, Level};
+use replicarium_consistency::{Answer, Level, Report};
 use replicarium_engine::check::{Claim, CopyHealth};
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::notation::shown;
@@ -16,7 +16,8 @@ use replicarium_engine::world::{EventKind, OperationKind, OutcomeView, Role, Vie
 use replicarium_scenario::embedding::{describe, percent};
 use replicarium_scenario::{Condition, Counted, Expectation, Health, RecoveryMeasure, StatusLabel};
 
-use super::counting::{at_percentile, count, ended_operations, last_recovery, latencies, measured_events};
+use super::consistency_checks::{ConsistencyChecks, key_reports};
+use super::counting::{EventTallies, OperationTally, at_percentile, count, last_recovery};
 use super::expectation_text::{self as text, Fact};
 use super::modelled::{self, is_modelled};
 use crate::session::Session;
@@ -66,17 +67,22 @@ impl Session {
     pub fn judge(&self, expectations: &[Expectation]) -> Vec<ExpectationResult> {
         let mut order: Vec<(usize, &Expectation)> = expectations.iter().enumerate().collect();
         order.sort_by_key(|(index, expectation)| (expectation.at, *index));
+        let mut tallies = Tallies {
+            consistency: ConsistencyChecks::new(self, expectations),
+            operations: OperationTally::default(),
+            events: EventTallies::default(),
+        };
         let mut past: Option<Self> = None;
         let mut results: BTreeMap<usize, ExpectationResult> = BTreeMap::new();
         for (index, expectation) in order {
             let at = self.start() + expectation.at;
             let mut result = match at.cmp(&self.now()) {
                 Ordering::Greater => open_result(at, expectation),
-                Ordering::Equal => loaded_judge()(self, expectation),
+                Ordering::Equal => loaded_judge()(self, expectation, &mut tallies),
                 Ordering::Less => {
                     let past = past.get_or_insert_with(|| self.clone());
                     past.seek(at);
-                    loaded_judge()(past, expectation)
+                    loaded_judge()(past, expectation, &mut tallies)
                 }
             };
             for text in [&mut result.sentence, &mut result.measurement].into_iter().chain(&mut result.goal) {
@@ -95,7 +101,14 @@ impl Session {
     }
 }
 
-type Judge = fn(&Session, &Expectation) -> ExpectationResult;
+/// What the checks of one run share, so that none reads the run from its start again. They come in the order of time.
+struct Tallies<'a> {
+    consistency: ConsistencyChecks<'a>,
+    operations: OperationTally,
+    events: EventTallies,
+}
+
+type Judge = fn(&Session, &Expectation, &mut Tallies<'_>) -> ExpectationResult;
 
 /// A split Wasm program leaves [`judge`] out of its first download.
 static JUDGE: OnceLock<Judge> = OnceLock::new();
@@ -120,8 +133,9 @@ fn open_result(at: Time, Expectation { at: time, condition, because }: &Expectat
     }
 }
 
-fn judge(session: &Session, Expectation { at, condition, because }: &Expectation) -> ExpectationResult {
-    let (is_met, fact) = examine(session, &session.view(), condition);
+fn judge(session: &Session, expectation: &Expectation, tallies: &mut Tallies<'_>) -> ExpectationResult {
+    let Expectation { at, condition, because } = expectation;
+    let (is_met, fact) = examine(session, &session.view(), condition, tallies);
     // A check at the end of the run needs no time.
     let time = (*at != session.scenario().until).then_some(*at);
     ExpectationResult {
@@ -135,7 +149,7 @@ fn judge(session: &Session, Expectation { at, condition, because }: &Expectation
 }
 
 /// Whether a condition holds now, and what was observed.
-fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact) {
+fn examine(session: &Session, view: &View, condition: &Condition, tallies: &mut Tallies<'_>) -> (bool, Fact) {
     let row = |name: &str| view.ledger.rows.iter().find(|row| row.name == name);
     let no_file = |name: &str| (false, Fact::Named(format!("{name} does not exist")));
     match condition {
@@ -181,15 +195,7 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
                 (found == *health, Fact::Plain(fact))
             },
         ),
-        Condition::Text { file, server, text } => {
-            let holder = view.servers.iter().find(|found| found.id == *server);
-            let Some(copy) = holder.and_then(|holder| holder.copies.iter().find(|copy| copy.name == *file)) else {
-                return (text.is_empty(), Fact::Plain(format!("{server} has no copy of {file}")));
-            };
-            let bytes = copy.content.bytes();
-            let fact = format!("{file} on {server} contains {}", quoted(String::from_utf8_lossy(bytes).trim_end()));
-            (bytes == text.as_bytes(), Fact::Named(fact))
-        }
+        Condition::Text { file, server, text } => examine_text(view, file, *server, text),
         Condition::Primary(primary) => {
             let found = view.coordinator.primary;
             let fact =
@@ -217,11 +223,16 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
             }
             None => (false, Fact::Plain(format!("{server} does not exist"))),
         },
-        Condition::Availability { least_hundredths } => examine_availability(session, *least_hundredths),
-        Condition::Latency { kind, percentile, least, most } => {
-            examine_latency(session, *kind, usize::from(*percentile), *least, *most)
+        Condition::Availability { least_hundredths } => {
+            examine_availability(session, tallies.operations.catch_up(session), *least_hundredths)
         }
-        Condition::Consistency { file, level, holds } => examine_consistency(session, file.as_deref(), *level, *holds),
+        Condition::Latency { kind, percentile, least, most } => {
+            examine_latency(tallies.operations.catch_up(session), *kind, usize::from(*percentile), *least, *most)
+        }
+        Condition::Consistency { file, level, holds } => {
+            let report = tallies.consistency.report(session, file.as_deref(), *level);
+            examine_consistency(&report, file.as_deref(), *level, *holds)
+        }
         Condition::Count { counted, least, most } if is_modelled(*counted) => {
             examine_model(session, *counted, *least, *most)
         }
@@ -231,10 +242,20 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
             no_recovery(session)
         }
         Condition::Count { counted, least, most } => {
-            let found = count(session, view, *counted);
+            let found = count(session, view, *counted, &mut tallies.events);
             (is_within(found, *least, *most), text::count(*counted, found))
         }
     }
+}
+
+fn examine_text(view: &View, file: &str, server: ServerId, expected: &str) -> (bool, Fact) {
+    let holder = view.servers.iter().find(|found| found.id == server);
+    let Some(copy) = holder.and_then(|holder| holder.copies.iter().find(|copy| copy.name == *file)) else {
+        return (expected.is_empty(), Fact::Plain(format!("{server} has no copy of {file}")));
+    };
+    let bytes = copy.content.bytes();
+    let fact = format!("{file} on {server} contains {}", quoted(String::from_utf8_lossy(bytes).trim_end()));
+    (bytes == expected.as_bytes(), Fact::Named(fact))
 }
 
 /// Reads what the condition asks for from the server, and compares the two.
@@ -344,10 +365,8 @@ fn examine_read(view: &View, file: &str, version: u64) -> (bool, Fact) {
     (is_met, Fact::Plain(format!("the last read of {file} {outcome}")))
 }
 
-fn examine_consistency(session: &Session, file: Option<&str>, level: Level, holds: bool) -> (bool, Fact) {
-    let report = session.consistency().report;
-    let keys = report.keys.iter().filter(|key| file.is_none_or(|file| key.key == file));
-    let worst = keys.rev().max_by_key(|key| key.holds(level));
+fn examine_consistency(report: &Report, file: Option<&str>, level: Level, holds: bool) -> (bool, Fact) {
+    let worst = key_reports(report, file).rev().max_by_key(|key| key.holds(level));
     let answer = worst.map_or(Answer::Yes, |key| key.holds(level));
     let found =
         describe(&Condition::Consistency { file: file.map(str::to_owned), level, holds: answer == Answer::Yes });
@@ -363,10 +382,10 @@ fn examine_consistency(session: &Session, file: Option<&str>, level: Level, hold
     (answer == if holds { Answer::Yes } else { Answer::No }, Fact::Plain(fact.trim_end_matches('.').to_owned()))
 }
 
-fn examine_availability(session: &Session, least_hundredths: u32) -> (bool, Fact) {
-    let (ok, ended) = ended_operations(measured_events(session));
+fn examine_availability(session: &Session, operations: &OperationTally, least_hundredths: u32) -> (bool, Fact) {
+    let ok = operations.succeeded;
     let hanging = session.observer.meter.as_ref().map_or(0, |meter| meter.hanging_operations(session.now()));
-    let total = ended + hanging;
+    let total = operations.ended + hanging;
     let share = (ok * 10_000).checked_div(total).unwrap_or(10_000);
     let found = u32::try_from(share).unwrap_or(0);
     let noun = if total == 1 { "operation" } else { "operations" };
@@ -375,13 +394,13 @@ fn examine_availability(session: &Session, least_hundredths: u32) -> (bool, Fact
 }
 
 fn examine_latency(
-    session: &Session,
+    operations: &OperationTally,
     kind: OperationKind,
     percentile: usize,
     least: Option<Span>,
     most: Option<Span>,
 ) -> (bool, Fact) {
-    let mut latencies = latencies(measured_events(session), kind);
+    let mut latencies = operations.latencies(kind);
     let found = at_percentile(&mut latencies, percentile).map(|sample| sample.latency);
     (found.is_some_and(|found| is_within(found, least, most)), text::latency(kind, percentile, found, latencies.len()))
 }

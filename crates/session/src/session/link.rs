@@ -14,6 +14,7 @@ use replicarium_scenario::{Override, RUN_LIMIT, Scenario, ScenarioError, TimedCo
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+use super::command_log::CommandLog;
 use super::recording::{ENGINE_VERSION, RecordedBy};
 use super::{RunIsFull, Session};
 
@@ -99,14 +100,20 @@ pub(super) struct PackedCommand {
     stand_in_bytes: Option<u64>,
 }
 
-impl Session {
-    /// The link, without `#`, that reproduces this run up to the current time.
-    #[must_use]
-    pub fn to_link(&self) -> String {
-        encode(&self.packed_bytes())
-    }
+/// What the link to one moment of a run is made of. It shares the commands with its session, so it is cheap to take,
+/// whereas encoding a link takes time for every command.
+#[derive(Clone)]
+pub struct LinkSource {
+    scenario: Arc<Scenario>,
+    seed: u64,
+    start: Time,
+    now: Time,
+    commands: CommandLog,
+    given: usize,
+}
 
-    /// Like [`Session::to_link`], but checks that the link can be opened again.
+impl LinkSource {
+    /// Encodes the link, and checks that it can be opened again.
     ///
     /// # Errors
     ///
@@ -121,7 +128,7 @@ impl Session {
         if self.given > COMMANDS_LIMIT {
             return Err(LinkError::Limit(TOO_MANY_COMMANDS));
         }
-        if self.now().since(self.start()) > RUN_LIMIT {
+        if self.now.since(self.start) > RUN_LIMIT {
             return Err(LinkError::Limit(TOO_LONG));
         }
         let bytes = self.packed_bytes();
@@ -137,13 +144,44 @@ impl Session {
         let packed = PackedLink {
             scenario: PackedScenario::from_scenario(&self.scenario),
             seed: self.seed,
-            now: self.now(),
+            now: self.now,
             commands: before_now.iter().map(pack).collect(),
         };
         // Postcard can encode everything in a session.
         let bytes = postcard::to_vec(&(packed, ENGINE_VERSION)).unwrap_or_default();
         debug_assert!(!bytes.is_empty(), "every session has an encoding");
         bytes
+    }
+}
+
+impl Session {
+    /// The link, without `#`, that reproduces this run up to the current time.
+    #[must_use]
+    pub fn to_link(&self) -> String {
+        encode(&self.link_source().packed_bytes())
+    }
+
+    /// Like [`Session::to_link`], but checks that the link can be opened again.
+    ///
+    /// # Errors
+    ///
+    /// If the run exceeds the limits of a link, or its scenario no longer matches its source text.
+    pub fn to_checked_link(&self) -> Result<String, LinkError> {
+        self.link_source().to_checked_link()
+    }
+
+    /// Keeps what is needed to encode the current link later.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn link_source(&self) -> LinkSource {
+        LinkSource {
+            scenario: Arc::clone(&self.scenario),
+            seed: self.seed,
+            start: self.start,
+            now: self.now(),
+            commands: self.commands.clone(),
+            given: self.given,
+        }
     }
 
     /// The names of the files whose content [`Session::to_link`] replaces with a placeholder.

@@ -4,6 +4,8 @@
 mod address;
 mod anomaly;
 mod branches;
+mod command_log;
+mod consistency_checks;
 mod counting;
 mod description;
 pub(crate) mod events;
@@ -51,7 +53,7 @@ pub use expectation_text::rounded_time;
 pub use expectations::{ExpectationResult, Fulfilment};
 pub use history::{HistoryRecorder, JudgedHistory};
 pub use interpreter_timeout::InterpreterTimeouts;
-pub use link::{LINK_LIMIT_CHARACTERS, LinkError, STAND_IN_ABOVE_BYTES, rewrite_link};
+pub use link::{LINK_LIMIT_CHARACTERS, LinkError, LinkSource, STAND_IN_ABOVE_BYTES, rewrite_link};
 pub use live_chaos::ChaosTally;
 pub(crate) use opening::Waits;
 pub use opening::{Doing, HEADLESS_TITLE, Opened, Opening, OpeningError};
@@ -67,6 +69,7 @@ pub use story::StepResult;
 pub use visit::Visit;
 pub use witness::Witness;
 
+use self::command_log::CommandLog;
 use self::events::Events;
 use self::live_chaos::LiveChaos;
 use self::observer::Observer;
@@ -136,7 +139,7 @@ pub struct Session {
     has_plan_ended: bool,
     /// The random faults that the user started.
     live_chaos: LiveChaos,
-    pub(crate) commands: Vec<TimedCommand>,
+    pub(crate) commands: CommandLog,
     /// The number of `commands` that have been applied.
     pub(crate) given: usize,
     pub(crate) world: World,
@@ -170,7 +173,7 @@ impl Session {
             timed.at = start + timed.at.since(Time::ZERO);
         }
         plan.sort_by_key(|timed| timed.at);
-        let saved = SavedWorlds::for_cluster(scenario.settings.servers.len());
+        let commands = CommandLog::new(&scenario, &[]);
         let mut session = Self {
             scenario,
             seed,
@@ -179,12 +182,12 @@ impl Session {
             refused: Arc::default(),
             has_plan_ended: false,
             live_chaos: LiveChaos::default(),
-            commands: Vec::new(),
+            commands,
             given: 0,
             world,
             observer,
             events,
-            saved,
+            saved: SavedWorlds::new(),
             start,
             opening_events,
             end: start,
@@ -271,7 +274,7 @@ impl Session {
         let operation = self.world.apply(command.clone())?;
         self.live_chaos = live_chaos;
         self.on_command(&command);
-        self.commands.truncate(self.given);
+        self.forget_commands_from(self.given);
         self.commands.push(TimedCommand { at: now, command });
         self.given = self.commands.len();
         self.end = now;
@@ -279,6 +282,12 @@ impl Session {
         self.events.forget_future();
         self.take_events();
         Ok(operation)
+    }
+
+    fn forget_commands_from(&mut self, index: usize) {
+        if index < self.commands.len() {
+            self.commands = CommandLog::new(&self.scenario, &self.commands[..index]);
+        }
     }
 
     /// Applies all of these commands, or none if one is invalid. Returns the operation that the last one started.

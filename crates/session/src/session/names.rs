@@ -2,7 +2,6 @@
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::world::ledger::Ledger;
-use replicarium_engine::world::{Command, FileRequest};
 
 use super::Session;
 
@@ -10,18 +9,7 @@ impl Session {
     /// The names of the scenario's servers, zones and clients.
     #[must_use]
     pub fn names(&self) -> Names {
-        let mut names = self.scenario.names();
-        if !names.is_empty() {
-            for timed in &self.commands {
-                if let Command::Write { file, .. }
-                | Command::ByClient { request: FileRequest::Write { file, .. }, .. }
-                | Command::WithOptions { request: FileRequest::Write { file, .. }, .. } = &timed.command
-                {
-                    names.keep_file_name(file);
-                }
-            }
-        }
-        names
+        self.commands.names().clone()
     }
 
     /// A finished text about this run, with names in place of IDs.

@@ -152,11 +152,8 @@ impl Session {
     /// Whether an event is irrelevant: it is about a group without files, beside services or adjustable files.
     #[must_use]
     pub fn concerns_nobody(&self, event: &Event) -> bool {
-        self.is_of_bypassed_group(event) || (events::leads(&event.kind) == Some(MAIN_GROUP) && self.world.serves_only())
-    }
-
-    pub(super) fn is_of_bypassed_group(&self, event: &Event) -> bool {
         event.kind.group().is_some_and(|group| self.world.is_bypassed(group))
+            || (events::leads(&event.kind) == Some(MAIN_GROUP) && self.world.serves_only())
     }
 
     /// Each service's line in the ledger. It comes from trials, so it takes longer than the lines of the files.

@@ -4,6 +4,7 @@ use replicarium_engine::sim::Time;
 use replicarium_scenario::TimedCommand;
 
 use super::Session;
+use super::command_log::CommandLog;
 
 impl Session {
     /// Replaces the run's commands and seeks to `now`. `end` is the furthest time reached with the new commands. They
@@ -34,7 +35,7 @@ impl Session {
         let difference = self.divergence(commands);
         let common = difference.map_or(commands.len(), |(common, _)| common);
         let divergence = difference.map(|(_, at)| at);
-        self.commands = commands.to_vec();
+        self.commands = CommandLog::new(&self.scenario, commands);
         self.end = self.start.max(end);
         if let Some(divergence) = divergence {
             // A world saved at exactly the time of the divergence is valid only if it precedes the differing command.
@@ -71,9 +72,10 @@ impl Session {
             self.saved.retain(|at, saved| at != now || saved.commands <= given);
             self.go_to_saved(now);
         }
-        let later = self.commands.split_off(given);
+        let all = self.commands.clone();
+        self.forget_commands_from(given);
         self.advance_without_saving(now);
-        self.commands.extend(later);
+        self.commands = all;
     }
 
     /// Whether there are recorded commands still to come, which a new command would discard.

@@ -1,7 +1,7 @@
 //! The saved worlds from which seeks start. Their number balances seek time against memory.
 //!
-//! A session saves up to 128 clones, and fewer for a cluster of more than 50 servers. A run that only moves forward, as
-//! on the command line, calls `Session::stop_saving_worlds`.
+//! A session saves up to 128 clones, and fewer for a cluster with many servers or groups. A run that only moves forward,
+//! as on the command line, calls `Session::stop_saving_worlds`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,6 +25,9 @@ const WORLDS_LIMIT: usize = 128;
 /// The maximum number of servers across all saved worlds, which determines their memory use. A large cluster gets fewer
 /// saved worlds and slower seeks.
 const SAVED_SERVERS_LIMIT: usize = 6_400;
+/// The same for the protocol instances. One fault wakes every group, and then a world shares none of them with the
+/// previous one.
+const SAVED_INSTANCES_LIMIT: usize = 25_600;
 /// The limit never falls below this, however large the cluster is.
 const MIN_WORLDS: usize = 4;
 
@@ -63,16 +66,13 @@ pub(super) struct SavedWorlds {
     worlds: BTreeMap<Time, Arc<Saved>>,
     /// The current spacing, which grows with the run.
     distance: Distance,
-    /// The maximum number of worlds.
-    most: usize,
     /// If set, worlds are saved at these times and no others.
     only_at: Option<BTreeSet<Time>>,
 }
 
 impl SavedWorlds {
-    pub fn for_cluster(servers: usize) -> Self {
-        let most = (SAVED_SERVERS_LIMIT / servers.max(1)).clamp(MIN_WORLDS, WORLDS_LIMIT);
-        Self { worlds: BTreeMap::new(), distance: INITIAL_DISTANCE, most, only_at: None }
+    pub fn new() -> Self {
+        Self { worlds: BTreeMap::new(), distance: INITIAL_DISTANCE, only_at: None }
     }
 
     pub fn save_only_at(&mut self, times: BTreeSet<Time>) {
@@ -97,8 +97,9 @@ impl SavedWorlds {
 
     /// Saves a world. If there are too many, it doubles the spacing and drops about every other one.
     pub fn add(&mut self, at: Time, saved: Saved) {
+        let limit = worlds_limit(&saved.world);
         self.worlds.entry(at).or_insert_with(|| Arc::new(saved));
-        if self.worlds.len() <= self.most {
+        if self.worlds.len() <= limit {
             return;
         }
         let Distance { events, span } = self.distance;
@@ -126,9 +127,17 @@ impl SavedWorlds {
     }
 }
 
+/// How many worlds of this size may be saved. A cluster can grow during its run.
+fn worlds_limit(world: &World) -> usize {
+    let by_servers = SAVED_SERVERS_LIMIT / world.servers().count().max(1);
+    let by_instances = SAVED_INSTANCES_LIMIT / world.instance_count().max(1);
+    by_servers.min(by_instances).clamp(MIN_WORLDS, WORLDS_LIMIT)
+}
+
 #[cfg(test)]
 mod tests {
-    use replicarium_engine::world::Command;
+    use replicarium_engine::sim::Content;
+    use replicarium_engine::world::{Command, Placement};
     use replicarium_scenario::Scenario;
 
     use super::*;
@@ -206,9 +215,25 @@ mod tests {
     }
 
     #[test]
+    fn a_cluster_that_gains_many_groups_keeps_few_worlds() {
+        let scenario =
+            Scenario::parse("wide.toml", "version = 2\n[cluster]\nservers = 10\n").expect("the input is valid");
+        let mut session = Session::new(&Arc::new(scenario), 7);
+        session.advance(session.start() + Span::from_millis(20_000));
+        assert!(session.saved.worlds.len() > 20, "{}", session.saved.worlds.len());
+        for file in 0..300 {
+            let placement = Placement::EveryServer.adjustable();
+            let write = Command::Write { file: format!("f{file}"), content: Content::new(b"x"), placement };
+            session.apply(write).expect("there is room for the file");
+            session.advance(session.now() + Span::from_millis(20));
+        }
+        assert!(session.saved.worlds.len() <= 10, "{}", session.saved.worlds.len());
+    }
+
+    #[test]
     fn saved_worlds_are_limited_and_evenly_spaced() {
         let session = session();
-        let mut worlds = SavedWorlds::for_cluster(3);
+        let mut worlds = SavedWorlds::new();
         let of = |events| Saved {
             events,
             ..Saved::clone(session.saved.worlds.values().next().expect("the initial world is saved"))

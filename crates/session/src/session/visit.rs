@@ -52,7 +52,7 @@ impl Session {
             world,
             observer,
             events: Events::default(),
-            saved: SavedWorlds::for_cluster(self.scenario.settings.servers.len()),
+            saved: SavedWorlds::new(),
             start: self.start,
             opening_events: self.opening_events,
             end: self.end,

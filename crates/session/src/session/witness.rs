@@ -8,7 +8,7 @@ use replicarium_engine::world::{Event, EventKind, OperationKind};
 use replicarium_scenario::{Condition, Counted};
 
 use super::Session;
-use super::counting::{at_percentile, counted_events, latencies, measured_events};
+use super::counting::{OperationTally, at_percentile, counted_events, measured_events};
 
 /// What to look at in a run to understand a measurement. It is not a cause: that takes an experiment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,7 +50,8 @@ impl Session {
             Condition::Consistency { file, .. } => self.last_ending(OperationKind::Read, file.as_deref()),
             Condition::Availability { .. } => self.last_failure(),
             Condition::Latency { kind, percentile, .. } => {
-                let sample = at_percentile(&mut latencies(measured_events(self), *kind), usize::from(*percentile));
+                let mut latencies = OperationTally::default().catch_up(self).latencies(*kind);
+                let sample = at_percentile(&mut latencies, usize::from(*percentile));
                 sample.and_then(|sample| self.events().find(sample.end)).or_else(|| self.last_failure())
             }
             Condition::Primary(_) | Condition::Primaries(_) | Condition::Epoch(_) => self.last_step_of_failover(),

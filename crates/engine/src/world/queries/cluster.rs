@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::client::Client;
 use crate::event::{Event, MAIN_GROUP};
 use crate::replication::{Description, Instance};
-use crate::sim::{ClientId, FileId, GroupId, MessageId, NodeId, OperationId, ServerId, Time};
+use crate::sim::{ClientId, DiskCondition, FileId, GroupId, MessageId, NodeId, OperationId, ServerId, Time};
 use crate::world::engine::World;
 use crate::world::requests::CLIENT;
 use crate::world::view::consensus::ConsensusView;
@@ -123,6 +123,24 @@ impl World {
     #[must_use]
     pub fn is_staying(&self, server: ServerId) -> bool {
         self.planner().is_staying(server)
+    }
+
+    /// Whether a server has been killed, and not restarted since.
+    #[must_use]
+    pub fn is_killed(&self, server: ServerId) -> bool {
+        self.cluster.is_killed(server)
+    }
+
+    /// The faults of a server's disk; none if there is no such server.
+    #[must_use]
+    pub fn disk_condition(&self, server: ServerId) -> Option<DiskCondition> {
+        Some(self.cluster.servers.get(server)?.disk_condition())
+    }
+
+    /// The number of protocol instances. Each server runs one for each of its groups.
+    #[must_use]
+    pub fn instance_count(&self) -> usize {
+        self.cluster.servers.iter().map(|(_, server)| server.instances().count()).sum()
     }
 
     /// All servers that are a part of the cluster, up or down, in the order of their ids.

@@ -87,7 +87,7 @@ impl Causality {
         if session.commands.len() > self.commands.len() {
             // A new command changes what comes after it.
             self.ahead = None;
-            self.commands.clone_from(&session.commands);
+            self.commands = session.commands.to_vec();
         }
         let now = session.now();
         self.ahead = self.ahead.take().filter(|ahead| ahead.began <= now && now <= ahead.world().now());

@@ -1,6 +1,5 @@
 //! The setup before the learner enters: the initial files are written and acknowledged, and the services start.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
@@ -207,11 +206,10 @@ impl Entry {
 
     /// Whether all submitted writes are acknowledged.
     fn is_acknowledged(&self) -> bool {
-        let names: BTreeSet<&str> =
-            self.scenario.files.iter().take(self.written).map(|(name, ..)| name.as_str()).collect();
-        let world = &self.world;
-        let done = world.files().filter(|file| names.contains(world.file_name(*file)));
-        done.filter(|file| world.acknowledged(*file).is_some()).count() == self.written
+        let is_acknowledged =
+            |name: &str| self.world.written_file(name).is_some_and(|file| self.world.acknowledged(file).is_some());
+        // The newest write is the most likely to be pending.
+        self.scenario.files.iter().take(self.written).rev().all(|(name, ..)| is_acknowledged(name))
     }
 
     fn has_room(&self) -> bool {
