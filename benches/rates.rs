@@ -2,29 +2,12 @@
 //!
 //! With `--against`, it also compiles this folder for an earlier commit.
 
+mod timing;
 mod work;
 
+use timing::{print_line, seconds};
 use wasm_bindgen_test::wasm_bindgen_test;
 use work::headless;
-
-/// The wall-clock time in seconds.
-#[cfg(target_arch = "wasm32")]
-fn seconds() -> f64 {
-    js_sys::Date::now() / 1_000.0
-}
-
-/// The wall-clock time in seconds.
-#[cfg(not(target_arch = "wasm32"))]
-fn seconds() -> f64 {
-    std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).map_or(0.0, |since| since.as_secs_f64())
-}
-
-fn print_line(line: &str) {
-    #[cfg(target_arch = "wasm32")]
-    wasm_bindgen_test::console_log!("{line}");
-    #[cfg(not(target_arch = "wasm32"))]
-    println!("{line}");
-}
 
 /// The best of several rounds: other work on the machine can only make a round slower.
 fn best(rounds: u32, mut round: impl FnMut() -> f64) -> f64 {

@@ -163,8 +163,11 @@ enum Task {
         /// Measure the durability sampler instead, natively and as Wasm in Node, beside plain sampling.
         #[arg(long, conflicts_with_all = ["page", "search"])]
         durability: bool,
+        /// Measure instead how much longer each method of `Cluster` and each command takes at ten times the size.
+        #[arg(long, conflicts_with_all = ["page", "search", "durability"])]
+        growth: bool,
         /// Compare the working tree's rates with those of this commit, which may be a branch or a tag.
-        #[arg(long, value_name = "COMMIT", conflicts_with_all = ["page", "search", "durability"])]
+        #[arg(long, value_name = "COMMIT", conflicts_with_all = ["page", "search", "durability", "growth"])]
         against: Option<String>,
     },
     /// Check format, lints, types, docs and licences. The lints need one particular version of Rust.
@@ -267,6 +270,7 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Bench { against: Some(commit), .. } => bench::against::compare(&project, &commit).map(|()| true)?,
         Task::Bench { search: true, .. } => bench::search(&project)?,
         Task::Bench { durability: true, .. } => bench::durability(&project)?,
+        Task::Bench { growth: true, .. } => bench::growth(&project)?,
         Task::Bench { page: false, .. } => bench::bench(&project)?,
         Task::Bench { page: true, .. } => bench_page::bench(&project)?,
         Task::Check { javascript } => check::check(&project, javascript),

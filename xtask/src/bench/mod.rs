@@ -72,9 +72,19 @@ pub fn search(project: &Project) -> Result<bool> {
 
 /// Prints the time that guided and plain sampling need for the same precision.
 pub fn durability(project: &Project) -> Result<bool> {
+    run_natively_and_in_node(project, &["--package", "replicarium-durability", "--bench", "sampler"])
+}
+
+/// Prints how much longer each job takes at ten times its usual size.
+pub fn growth(project: &Project) -> Result<bool> {
+    run_natively_and_in_node(project, &["--package", "replicarium", "--no-default-features", "--bench", "growth"])
+}
+
+/// `program` has the arguments of `cargo test` that choose a benchmark.
+fn run_natively_and_in_node(project: &Project, program: &[&str]) -> Result<bool> {
     let ready = setup::setup(project, &[Need::TestRunner])?;
     for mut cargo in [native::cargo_test(project), wasm(project, &ready)] {
-        cargo.args(["--profile", "release-fast", "--package", "replicarium-durability", "--bench", "sampler"]);
+        cargo.args(["--profile", "release-fast"]).args(program);
         if !tee(cargo.args(["--", "--nocapture"]), |_| {})?.success() {
             return Ok(false);
         }
