@@ -213,7 +213,8 @@ test("Forma: the browser restores what another computer has overwritten, but not
   await leave(first.tab);
   await other.find(`lesson-${LESSON}`).click();
   await takeLesson(other.page);
-  await until(() => /done = true/.test(readRecord(server.students.a["cmi.suspend_data"]).progress.split(`exercise = "${LESSON}"`)[1]), "the lesson is saved");
+  const hasLessonAndMark = ({ progress, mark }) => /done = true/.test(progress.split(`exercise = "${LESSON}"`)[1]) && mark.score > 0;
+  await until(() => hasLessonAndMark(readRecord(server.students.a["cmi.suspend_data"])), "the lesson is saved with its mark");
   await other.context.close();
 
   // Moodle does this.
