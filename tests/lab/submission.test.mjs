@@ -33,7 +33,7 @@ for (const isPractice of [true, false]) {
     await lab.find(sign);
     await lab.click("hand-in");
     await lab.expect("grade", "data-passed", "false");
-    assert.doesNotMatch(await lab.text("grade"), /Does S1 always send/, "the advice is among the details");
+    assert.equal((await lab.text("grade")).includes("Does S1 always send"), isPractice, "without a cause, the advice is in sight");
     for (const details of await lab.page.getByTestId("grade").getByText("Details").all()) {
       await details.click();
     }
