@@ -1,6 +1,8 @@
 //! The points for an attempt follow what it achieved, and the feedback leads on.
 
-use replicarium_course::{Depth, EARLIER_REVISIONS, Exercise, Grade, Kind, Submission, revision_name, text_of};
+use replicarium_course::{
+    Depth, EARLIER_REVISIONS, Exercise, Grade, Grading, Kind, Secret, Submission, revision_name, text_of,
+};
 
 pub(super) fn current(id: &str) -> Exercise {
     Exercise::parse(&format!("{id}.toml"), text_of(id).expect("it is built in")).expect("it parses")
@@ -19,6 +21,12 @@ pub(super) fn revision(id: &str, number: u32) -> Exercise {
 pub(super) fn submission(exercise: &Exercise, attempt: &str) -> Submission {
     let text = Submission::new(exercise).text().expect("it has no commands") + attempt;
     Submission::read("a.toml", &text).expect("it parses")
+}
+
+/// The grade without the search for causes, which takes longer than the marks.
+pub(super) fn marks(exercise: &Exercise, submission: &Submission) -> Grade {
+    let grading = Grading::new(exercise, submission, &Secret::default()).map(Grading::without_causes);
+    grading.and_then(Grading::complete).expect("it can be graded")
 }
 
 pub(super) fn graded(exercise: &Exercise, attempt: &str) -> Grade {

@@ -308,7 +308,7 @@ fn the_marks_of_random_designs_agree_with_the_task() {
         crate::parallel::map(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), |exercise| {
             let mut disagreements = Vec::new();
             for (submission, marks) in designs(&exercise).take(crate::depth::count(3, 60)) {
-                let grade = exercise.check_try(&submission).expect("it can be graded");
+                let grade = super::credit::marks(&exercise, &submission);
                 assert_eq!(grade.refusal, None);
                 for (id, _) in marks.into_iter().filter(|(id, expected)| *expected == Some(!is_met(&grade, id))) {
                     let settings: Vec<String> = submission.overrides.iter().map(ToString::to_string).collect();

@@ -3,7 +3,7 @@
 use replicarium_course::{Attempt, Exercise, Grade, Kind, Submission};
 use replicarium_session::analysis::{Search, SearchFault, SearchGoal, SearchSettings};
 
-use super::credit::{current, graded, graded_as_stored, revision};
+use super::credit::{current, graded, graded_as_stored, marks, revision};
 use super::designs::setting_values;
 
 /// The criteria whose miss means that data is lost or wrong.
@@ -73,7 +73,7 @@ fn single_changes(exercise: &Exercise) -> Vec<Submission> {
 fn broken(promise: &Promise, exercise: &Exercise, design: &Submission) -> Option<String> {
     let mut alone = exercise.clone();
     alone.criteria.retain(|criterion| criterion.id == promise.criterion);
-    if !alone.check_try(design).expect("it can be graded").criteria[0].passed {
+    if !marks(&alone, design).criteria[0].passed {
         return None;
     }
     let overrides = [design.overrides.as_slice(), &alone.criteria[0].overrides].concat();
@@ -126,7 +126,7 @@ fn a_design_that_loses_data_never_outscores_a_safe_one() {
         let least: u32 = safety.filter(|criterion| !criterion.already).map(|criterion| criterion.points).sum();
         let wrong = exercise.wrong.iter().map(|trial| Submission::from_exercise(&exercise, Some(trial)));
         for design in wrong.chain(crate::depth::sample(single_changes(&exercise), 2)) {
-            let grade = exercise.check_try(&design).expect("it can be graded");
+            let grade = marks(&exercise, &design);
             assert!(is_safe(&grade) || grade.score <= least, "{}: {:?}", exercise.id, design.overrides);
         }
     });

@@ -451,7 +451,8 @@ impl RandomVisitor {
 
 /// The seed also says on which page and at which step the visitor begins to stray.
 fn visit(seed: usize) -> Result<BTreeSet<&'static str>, String> {
-    let page = match seed % 16 {
+    // A visit with traffic takes many times as long as one without.
+    let page = match seed % 28 {
         3 | 11 | 15 => Visitor::at_website(),
         2 => Visitor::at_data_centre(),
         _ => Visitor::guided(),
