@@ -78,7 +78,7 @@ pub fn contents(value: &JsValue) -> Result<Vec<u8>, Error> {
 
 /// A number, a boolean or a flat array. `expected` is the message for any other value.
 pub fn typed<T: serde::de::DeserializeOwned>(value: &JsValue, expected: &str) -> Result<T, Error> {
-    check_depth(value, 1).map_err(|_| error(expected))?;
+    check_depth(value, 2).map_err(|_| error(expected))?;
     // Through JSON, because a string would otherwise count as a list of its characters.
     let json = serde_wasm_bindgen::from_value(value.clone()).map_err(|_| error(expected))?;
     serde_json::from_value(json).map_err(|_| error(expected))
