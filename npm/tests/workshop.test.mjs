@@ -107,10 +107,10 @@ test("a failed script plays from its deciding moment, and names the write that w
   const source = solution.replace(/(type === "update"\) \{\s*.*)/, '$1 node.send(from, { type: "ack", request });');
   const { criteria } = await inPage(id, source);
   const { found, run } = criteria.find(({ title }) => title.includes("either disk is stalled"));
-  assert.match(found, /At 1\.\d+ s, the write of notes\.txt v\d was acknowledged to C2 while the disk of S2 was stalled/);
+  assert.match(found, /The disk on S2 has stalled[^.]*\. The write of notes\.txt v\d was acknowledged to C2/);
   const steps = Session.fromLink(run.link).storySteps().map(({ text }) => text);
   assert.match(steps[0], /C2 asks to write/);
-  assert.match(steps.at(-1), /while the disk of S2 was stalled/);
+  assert.match(steps.at(-1), /The disk on S2 has stalled/);
 });
 
 test("a request that is never answered is found without a fault, and its kept test passes only with right code", async () => {

@@ -188,7 +188,9 @@ fn record(run: &Session, witness: &Witness) -> Vec<Remark> {
 /// engine has recorded, a failure or the last message that a server waited for.
 fn prelude(run: &Session, event: &Event) -> Option<Event> {
     let is_failure = |event: &&Event| event.importance() == Importance::Fault;
-    if event.importance() == Importance::Failover {
+    // No experiment names the fault that a learner's own code has ignored.
+    let is_own_ack = !can_rerun(run) && matches!(event.kind, EventKind::OperationDone { .. });
+    if event.importance() == Importance::Failover || is_own_ack {
         return run.events().before(event.id).incidents().iter().rfind(is_failure).cloned();
     }
     let earlier = |event: &Event| run.events().find(event.cause?);
