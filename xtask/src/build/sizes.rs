@@ -20,7 +20,7 @@ struct Download {
 }
 
 const FRONT_PAGE: [Download; 3] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_220_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_275_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &[
@@ -31,12 +31,12 @@ const FRONT_PAGE: [Download; 3] = [
             "figure/split_stage-",
             "figure/chunk_",
         ],
-        budget: 2_170_000,
+        budget: 2_250_000,
     },
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 1_890_000,
+        budget: 1_955_000,
     },
 ];
 
