@@ -4,7 +4,7 @@ pub use replicarium_engine::check::{CopyHealth, Invariant, Metrics, Scope, Servi
 pub use replicarium_engine::replication::{Edit, OperationOptions, PolicyChange, Version};
 pub use replicarium_engine::world::ledger::{Ledger, LedgerRow, ServiceRow, SinglePoint};
 pub use replicarium_engine::world::{
-    Advice, BackupAction, Command, CommandError, CopyCount, CopyView, Direction, Event, EventKind, FileRequest,
-    FirstCopies, Placement, RandomFault, RandomFaultKind, ReadFrom, Role, ServerStatus, ServerView, ServiceOption,
-    View,
+    Advice, BackupAction, BackupView, Command, CommandError, CopyCount, CopyView, Direction, Event, EventKind,
+    FileRequest, FirstCopies, Placement, RandomFault, RandomFaultKind, ReadFrom, Recovery, Role, ServerStatus,
+    ServerView, ServiceOption, View,
 };

@@ -96,7 +96,7 @@ pub(crate) fn removal_lag(world: &World, server: ServerId) -> Option<String> {
 
 fn with_advice(lag: String, advice: Option<Advice>) -> String {
     match advice {
-        Some(advice) => format!("{lag}. {} {}", advice.reason(), advice.intervention),
+        Some(advice) => format!("{lag}. {} {}", advice.reason(), advice.imperative()),
         None => lag,
     }
 }

@@ -49,7 +49,7 @@ pub(crate) fn loss(session: &Session, file: FileId) -> Error {
 fn after_cause(advice: &Advice) -> String {
     match advice.intervention {
         Intervention::Promote(..) | Intervention::ForceConfiguration(..) => format!(" {advice}"),
-        intervention => format!(" {intervention}."),
+        _ => format!(" {}.", advice.imperative()),
     }
 }
 

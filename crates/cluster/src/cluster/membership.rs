@@ -59,6 +59,13 @@ impl Cluster {
         if !has_leader && services.is_empty() {
             return Err(self.error(ErrorKind::Invalid, "this protocol has no leader, so no server can be promoted"));
         }
+        let world = self.session.world();
+        let tiers = &world.settings().tiers;
+        let is_admitted = |file| tiers.admits(tiers.file_tier(world.file_name(file)), server);
+        if services.is_empty() && world.files().next().is_some() && !world.files().any(is_admitted) {
+            let reason = format!("{server} is outside the tier of every file, so it can't become their primary");
+            return Err(self.error(ErrorKind::Invalid, self.session.named(reason)));
+        }
         self.execute(vec![Command::Promote { server }])?;
         self.run_until(&format!("Promoting {server}"), |world| {
             let of_files = if has_leader { lag::promotion_lag(world, server) } else { None };

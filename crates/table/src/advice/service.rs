@@ -84,7 +84,7 @@ impl<'a> Situation<'a> {
         match steps {
             [] => Advice::default(),
             [only] if shares_load => Advice::offer("", SHARE_LOAD, only.command()),
-            [only] => Advice::offer("", only.intervention.to_string(), only.command()),
+            [only] => Advice::offer("", only.imperative(), only.command()),
             _ => {
                 let clauses: Vec<String> = steps.iter().map(|step| clause(step.intervention)).collect();
                 let label = if shares_load { SHARE_LOAD } else { "Add capacity" };

@@ -82,3 +82,14 @@ fn a_test_can_require_that_no_zone_is_critical() -> Outcome {
     }
     Ok(())
 }
+
+#[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
+fn errors_name_the_tier_that_a_server_is_needed_in() -> Outcome {
+    let mut cluster = two_sites(Cluster::builder().set("protocol.acks", 1))?;
+    let refusal = cluster.promote("S5").unwrap_err();
+    assert!(refusal.reason().starts_with("S5 is outside the tier of every file"), "{refusal}");
+    cluster.kill("S1")?;
+    let error = cluster.write("a", "two").unwrap_err();
+    assert!(error.reason().ends_with("Add a server to the tier db."), "{error}");
+    Ok(())
+}

@@ -198,6 +198,12 @@ impl Advice {
         self.tier.as_ref().map_or_default(|tier| format!(" {preposition} the tier {tier}"))
     }
 
+    /// The action as an imperative, with the tier that a new server has to join.
+    #[must_use]
+    pub fn imperative(&self) -> String {
+        format!("{}{}", self.intervention, self.tier_phrase("to"))
+    }
+
     /// What the file waits for and what the action risks, without the action itself.
     #[must_use]
     pub fn reason(&self) -> String {
@@ -263,7 +269,7 @@ impl fmt::Display for Advice {
         // The command `force_configuration` is for all files, and can lose the others.
         let is_forced = matches!(self.intervention, Intervention::ForceConfiguration(..));
         let scope = if is_forced { " for this file alone, with the command take_over" } else { "" };
-        write!(formatter, "{} {}{}{scope}.", self.reason(), self.intervention, self.tier_phrase("to"))
+        write!(formatter, "{} {}{scope}.", self.reason(), self.imperative())
     }
 }
 
