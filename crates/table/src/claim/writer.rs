@@ -61,8 +61,7 @@ pub fn is_writing_twice(session: &Session, view: &View) -> bool {
 pub fn promoted_for_file(kind: &EventKind, session: &Session) -> Option<ServerId> {
     let EventKind::Promoted { server, group, .. } = *kind else { return None };
     let world = session.world();
-    let mut services = world.service_names().filter_map(|name| world.describe_service(name));
-    if services.any(|service| world.group_of(service.id) == Some(group)) { None } else { Some(server) }
+    world.files().any(|file| world.group_of(file) == Some(group)).then_some(server)
 }
 
 fn running_places<'a>(row: &'a FileRow, grid: &'a Grid) -> impl Iterator<Item = ServerId> + 'a {
