@@ -67,6 +67,15 @@ fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refus
         let message = "a protocol without a leader chooses its servers; give the file a tier";
         return Some(("files[1].servers".to_owned(), message.to_owned()));
     }
+    for (number, (file, ..)) in (1_usize..).zip(&scenario.files) {
+        let named = settings.first_servers.get(file).map_or(0, Vec::len);
+        if key == format!("files[{number}].copies") && value.parse().is_ok_and(|copies: usize| copies < named) {
+            return Some((
+                key.to_owned(),
+                format!("expected a number of at least {named}, since servers names that many"),
+            ));
+        }
+    }
     let hosted = settings.coordinator_servers.len();
     if key == "cluster.coordinators" && value.parse::<usize>().unwrap() < hosted {
         return Some((
