@@ -99,7 +99,14 @@ impl<'a> Situation<'a> {
             .or_else(|| self.after_failed_request())
             .or_else(|| blocked.find_map(|row| self.restore_service(row)))
             .or_else(|| self.finish_removal())
+            .or_else(|| self.end_any_outage())
             .map(|advice| self.for_whole_zone(advice))
+    }
+
+    /// A file can be unavailable although its servers wait for nothing, as when they are cut off with the coordinator.
+    fn end_any_outage(&self) -> Option<Advice> {
+        self.grid.files().find(|row| row.status == Status::Unavailable)?;
+        remedy::end_outage(self.view).map(|remedy| because("", remedy))
     }
 
     fn after_failed_request(&self) -> Option<Advice> {
@@ -135,10 +142,8 @@ impl<'a> Situation<'a> {
 
     fn takes_writes(&self, row: &FileRow) -> bool {
         let running = self.grid.columns.iter().filter(|column| column.is_running() && row.in_sync.contains(&column.id));
-        match row.wanted {
-            Some(_) => row.primary.is_some() && running.count() >= row.fewest,
-            None => row.status != Status::Unavailable,
-        }
+        let has_enough_servers = row.wanted.is_none() || (row.primary.is_some() && running.count() >= row.fewest);
+        has_enough_servers && row.status != Status::Unavailable
     }
 
     /// The least risky step towards a file that can be read and written.

@@ -1,7 +1,7 @@
 //! The balancer, the coordinator, tiers and the marks of zones, judged by what the visitors get.
 
 use replicarium_engine::sim::{NodeId, Time};
-use replicarium_engine::world::{Command, ServiceOption};
+use replicarium_engine::world::{Command, Direction, ServiceOption};
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::Session;
 use replicarium_table::advice::Situation;
@@ -137,6 +137,19 @@ fn the_loss_of_the_coordinator_is_told_and_the_advice_restores_it() {
     }
     visitor.rest();
     assert!(!visitor.coordinator().lacks_majority() && visitor.row("notes.txt").primary.is_some());
+}
+
+#[test]
+fn a_primary_that_is_cut_off_together_with_the_coordinator_gets_its_links_back() {
+    let mut visitor = without_guide();
+    visitor.give(Command::PlaceCoordinator { servers: vec![S1] });
+    visitor.rest();
+    visitor.give(Command::Partition { side: vec![S1.into()], direction: Direction::Both });
+    visitor.rest();
+    assert!(visitor.advice().is_remedy, "{}", visitor.caption());
+    visitor.take("Restore the links");
+    visitor.rest();
+    assert!(visitor.serves_all());
 }
 
 #[test]
