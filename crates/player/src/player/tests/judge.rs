@@ -115,7 +115,12 @@ impl<'a> Judge<'a> {
 
     fn is_reachable(&self, server: ServerId) -> bool {
         let mut cuts = self.view.links.iter().filter(|link| link.cut && link.first == server.into());
-        self.status(server) == Some(ServerStatus::Up) && !cuts.any(|link| matches!(link.second, NodeId::Coordinator(_)))
+        // No cut separates a server from the node that runs on it.
+        let has_node = self.view.coordinator.nodes.iter().any(|node| node.server == Some(server));
+        let is_cut_off = cuts.any(|link| matches!(link.second, NodeId::Coordinator(_)))
+            || (has_node
+                && self.view.client_cuts.iter().any(|link| [link.first, link.second].contains(&server.into())));
+        self.status(server) == Some(ServerStatus::Up) && !is_cut_off
     }
 
     /// The servers whose copy of a file is like this.

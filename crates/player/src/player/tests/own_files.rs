@@ -3,6 +3,7 @@
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::{Command, OutcomeView, View};
 use replicarium_session::Session;
+use replicarium_stage::words::short_name;
 use replicarium_table::grid::request::Request;
 
 use super::visitor::Visitor;
@@ -78,7 +79,8 @@ impl OwnFiles {
                     gives_up.then(|| command.clone())
                 }
                 (Message::Confirm, Some(Sheet::Restore(preview))) => {
-                    let is_named = preview.reverted.iter().chain(&preview.removed).any(|name| name == file);
+                    let is_named =
+                        preview.reverted.iter().chain(&preview.removed).any(|name| *name == short_name(file));
                     is_named.then(|| preview.command())
                 }
                 _ => None,
