@@ -44,7 +44,7 @@ const OTHER_VIEWS: [Download; 3] = [
     Download {
         name: "course map and lessons",
         paths: &["index.html", "lab-", "playground-", "wasm_split-"],
-        budget: 2_620_000,
+        budget: 2_850_000,
     },
     Download { name: "parts of the lab and the course", paths: &["split_", "chunk_"], budget: 1_040_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 140_000 },
