@@ -1,6 +1,6 @@
 //! Kills servers in a copy of the world. The verdicts on services, both guides and the grader all use this trial.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Troubles;
 use super::calls::Sample;
@@ -54,6 +54,8 @@ struct Role {
 pub(super) struct TriedKills {
     pub scope: Scope,
     pub single_points: Vec<SinglePoint>,
+    /// The servers that need no trial, because the kill of one in the same role did no harm.
+    pub cleared: BTreeSet<ServerId>,
 }
 
 impl TriedKills {
@@ -76,9 +78,15 @@ impl<'a> KillTrials<'a> {
     pub fn tried_kills(&mut self, service: &ServiceDescription) -> TriedKills {
         let all = self.world.servers_of_service(&service.name);
         let mut servers = Vec::new();
+        let mut cleared = BTreeSet::new();
         for alike in self.world.by_role(service, &all) {
             let matters = all.len() <= EXHAUSTIVE_LIMIT || self.single_point(&service.name, alike[0]).is_some();
-            servers.extend(alike.into_iter().take(if matters { EXHAUSTIVE_LIMIT } else { 1 }));
+            if matters {
+                servers.extend(alike.into_iter().take(EXHAUSTIVE_LIMIT));
+            } else {
+                servers.push(alike[0]);
+                cleared.extend(alike);
+            }
         }
         servers.sort_unstable();
         let single_points = servers.iter().filter_map(|server| self.single_point(&service.name, *server)).collect();
@@ -86,7 +94,7 @@ impl<'a> KillTrials<'a> {
         if servers.len() < all.len() {
             scope = scope.without(Omission::Cases("servers in the same role as a tested one".to_owned()));
         }
-        TriedKills { scope, single_points }
+        TriedKills { scope, single_points, cleared }
     }
 
     pub fn single_point(&mut self, name: &str, server: ServerId) -> Option<SinglePoint> {

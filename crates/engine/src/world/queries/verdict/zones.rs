@@ -1,6 +1,6 @@
 //! Which zones a service can't do without. The trial is that of a server, with all servers of the zone killed at once.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Troubles;
 use super::kills::KillTrials;
@@ -27,11 +27,17 @@ impl<'a> ZoneTrials<'a> {
         Self { world, troubles: BTreeMap::new() }
     }
 
-    pub fn tried_zones(&mut self, service: &ServiceDescription, kills: &mut KillTrials<'_>) -> TriedZones {
+    pub fn tried_zones(
+        &mut self,
+        service: &ServiceDescription,
+        kills: &mut KillTrials<'_>,
+        cleared: &BTreeSet<ServerId>,
+    ) -> TriedZones {
         let mut tried = TriedZones { critical: Vec::new(), has_shared_zone: false };
         for (zone, servers) in self.servers_by_zone(service) {
             tried.has_shared_zone |= servers.len() > 1;
             let trouble = match servers[..] {
+                [only] if cleared.contains(&only) => None,
                 [only] => kills.single_point(&service.name, only).map(|point| point.trouble),
                 _ => self.troubles_without(zone).get(&service.name).cloned(),
             };
