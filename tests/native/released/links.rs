@@ -8,9 +8,9 @@ use replicarium_session::Session;
 
 use super::runs::{self, RecordedRun, STEP_MS};
 use super::{
-    EARLIER_ENGINE, ENGINE_OF_3FAA378B, ENGINE_OF_44D605F6, ENGINE_OF_869D3D05, ENGINE_OF_15777D78, ENGINE_OF_444882F7,
-    ENGINE_OF_A496FD34, ENGINE_OF_C4C281B3, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS,
-    assert_notice_names, moment, text, timed,
+    EARLIER_ENGINE, ENGINE_OF_0_1_1, ENGINE_OF_3FAA378B, ENGINE_OF_44D605F6, ENGINE_OF_869D3D05, ENGINE_OF_15777D78,
+    ENGINE_OF_444882F7, ENGINE_OF_A496FD34, ENGINE_OF_C4C281B3, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14,
+    ENGINE_OF_FORMATS, assert_notice_names, moment, text, timed,
 };
 
 fn open(name: &str) -> Session {
@@ -112,6 +112,16 @@ fn links_of_a496fd34_keep_the_visitors_files_the_website_and_a_demos_undo() {
         let saved_again = Session::from_link(&session.to_link()).expect("it opens");
         assert_eq!(saved_again.trace_hash(), session.trace_hash());
     }
+}
+
+#[test]
+fn a_link_of_0_1_1_holds_the_same_commands_for_data_centres() {
+    let session = open("0.1.1/links/data-centres.txt");
+    let commands: Vec<Command> = session.commands().iter().map(|timed| timed.command.clone()).collect();
+    assert_eq!(commands, runs::v0_1_1::data_centres());
+    assert_eq!((session.scenario().slug(), session.seed(), session.now()), ("two-data-centres", 131, moment(500)));
+    assert_notice_names(session.engine_notice(), ENGINE_OF_0_1_1);
+    assert_eq!(Session::from_link(&session.to_link()).expect("it opens").trace_hash(), session.trace_hash());
 }
 
 #[test]

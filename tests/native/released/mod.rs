@@ -38,6 +38,8 @@ const ENGINE_OF_3FAA378B: &str = ENGINE_OF_C4C281B3;
 
 const ENGINE_OF_A496FD34: &str = "0.1.0+d6fe5159";
 
+const ENGINE_OF_0_1_1: &str = "0.1.1+d6fe5159";
+
 const EARLIER_ENGINE: &str = "An earlier engine recorded this run, so it may play differently now.";
 
 /// The time at which every recorded run starts, after its initial files were written.

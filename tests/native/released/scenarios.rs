@@ -60,6 +60,7 @@ fn stories_meet_their_expectations_at_every_step() {
     check("869d3d05/scenarios", 2, false);
     check("c4c281b3/scenarios", 3, false);
     check("3faa378b/scenarios", 3, false);
+    check("0.1.1/scenarios", 2, false);
 }
 
 #[test]
@@ -72,6 +73,7 @@ fn keywords_that_no_built_in_scenario_uses_still_work() {
     check("c4c281b3/own-scenarios", 3, false);
     check("3faa378b/own-scenarios", 5, false);
     check("a496fd34/own-scenarios", 2, false);
+    check("0.1.1/own-scenarios", 1, false);
     let scenario = parse("fda7da14/own-scenarios/primary-replica.toml");
     for number in 1..=3 {
         scenario.varied(Some(number)).unwrap_or_else(|error| panic!("{error}"));

@@ -10,6 +10,7 @@ pub mod r3faa378b;
 pub mod r444882f7;
 pub mod r44d605f6;
 pub mod r869d3d05;
+pub mod v0_1_1;
 
 use replicarium_engine::world::Command;
 
