@@ -1,5 +1,7 @@
 //! Builds the picture from the present state: the table, the caption and the advice.
 
+use replicarium_engine::sim::Span;
+use replicarium_session::Session;
 use replicarium_table::advice::{Rescue, Situation};
 use replicarium_table::claim::writer::{claims, is_writing_twice};
 use replicarium_table::claim::{FileFact, TableClaim};
@@ -15,6 +17,9 @@ use super::guide::headline::headline;
 use super::mode::Mode;
 use super::{FreePlay, Picture, Progress};
 use crate::free_play::step::{Advice, Step};
+
+/// The steps of an election follow each other within this time.
+const INCIDENT_GAP: Span = Span::from_millis(100);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Transition {
@@ -53,7 +58,12 @@ impl FreePlay {
             return false;
         }
         let is_busy = session.world().is_restoring() || view.operations.iter().any(|one| one.ended.is_none());
-        if is_own_run && (is_busy || (transition == Transition::Change && grid != self.picture.table.grid)) {
+        let has_changed = if transition == Transition::Change {
+            grid != self.picture.table.grid
+        } else {
+            !grid.has_traffic() && is_amid_incidents(session)
+        };
+        if is_own_run && (is_busy || has_changed) {
             self.motion.prolong(session.now());
         }
         let is_at_rest = is_own_run && session.now() >= self.motion.horizon();
@@ -132,4 +142,9 @@ impl FreePlay {
         let picture = Picture { claims, caption, advice, table, topic: guide.topic, shown_topic, is_at_rest, controls };
         std::mem::replace(&mut self.picture, picture) != self.picture
     }
+}
+
+/// A jump doesn't see the changes that it passes, so it can end between two steps of an election.
+fn is_amid_incidents(session: &Session) -> bool {
+    session.events().incidents().iter().next_back().is_some_and(|last| session.now() < last.at + INCIDENT_GAP)
 }

@@ -250,7 +250,11 @@ impl<'a> Situation<'a> {
 
     pub fn second_copy(&self, row: &FileRow) -> Advice {
         let name = short_name(&row.name);
-        let Some(server) = row.free_servers().next() else {
+        // A server whose surplus copy is about to be dropped is as good as a free one.
+        let staying = self.grid.columns.iter().filter(|column| column.is_running() && !column.is_leaving);
+        let surplus =
+            staying.map(|column| column.id).filter(|server| row.has_copy_on(*server) && !row.placed.contains(server));
+        let Some(server) = row.free_servers().chain(surplus).next() else {
             let tiers = &self.session.settings().tiers;
             let tier = tiers.file_tier(&row.name).map(|tier| tiers.name(tier));
             return self.another_server_in(tier, &format!("Another copy of {name} needs another running server."));

@@ -125,7 +125,7 @@ impl Verdicts {
 
     /// Whether they are due to be tried again, even if the cluster has not changed.
     pub fn have_expired(&self, now: Time) -> bool {
-        self.0.as_ref().is_some_and(|tried| tried.has_expired(now))
+        self.0.as_ref().is_some_and(|tried| tried.has_expired(now) || tried.is_about_to_recover())
     }
 
     /// Each service's line in the ledger.
@@ -166,6 +166,11 @@ impl Tried {
             None => !verdict.serves_all(),
         };
         self.basis.has_race() && self.all.iter().any(has_changed)
+    }
+
+    /// An outage that a racing request will end is over before any event shows it.
+    fn is_about_to_recover(&self) -> bool {
+        self.basis.has_race() && self.all.iter().any(|verdict| verdict.row.recovery == Some(ServiceRecovery::ByItself))
     }
 
     fn has_expired(&self, now: Time) -> bool {

@@ -34,6 +34,8 @@ use crate::player::free_play::attack_controls;
 use crate::player::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage};
 
 const ACTIONS: usize = 24;
+/// These seeds meet a jump that ends in a hand-over, a surplus copy, and an outage that a large write ends.
+const REGRESSIONS: [usize; 3] = [64, 120, 159];
 const PROMPTS_LIMIT: usize = 60;
 /// The visitor also writes to the guide's own files.
 const NAMES: [&str; 6] =
@@ -478,7 +480,7 @@ fn whatever_the_visitor_presses_the_page_is_true_keeps_their_files_and_leads_to_
         return visit(seed).map_or_else(|error| panic!("{error}"), drop);
     }
     let usual = if std::env::var_os("REPLICARIUM_DEEP").is_some() { 400 } else { 28 };
-    let results = parallel::map(0..number("REPLICARIUM_SEEDS").unwrap_or(usual), visit);
+    let results = parallel::map((0..number("REPLICARIUM_SEEDS").unwrap_or(usual)).chain(REGRESSIONS), visit);
     let failures: Vec<String> = results.iter().filter_map(|result| result.clone().err()).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     let pressed: BTreeSet<&str> = results.into_iter().flatten().flatten().collect();
