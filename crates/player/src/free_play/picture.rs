@@ -23,10 +23,20 @@ const INCIDENT_GAP: Span = Span::from_millis(100);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Transition {
-    /// The run has played on. If the table differs, the run's end moves.
+    /// The run has played on.
     Change,
     /// Another moment or another run is shown.
     Jump,
+}
+
+impl Transition {
+    /// Whether the run has to go on, because something has just happened.
+    fn moves_end(self, session: &Session, before: &Grid, after: &Grid) -> bool {
+        match self {
+            Self::Change => after != before,
+            Self::Jump => !after.has_traffic() && is_amid_incidents(session),
+        }
+    }
 }
 
 impl FreePlay {
@@ -58,12 +68,7 @@ impl FreePlay {
             return false;
         }
         let is_busy = session.world().is_restoring() || view.operations.iter().any(|one| one.ended.is_none());
-        let has_changed = if transition == Transition::Change {
-            grid != self.picture.table.grid
-        } else {
-            !grid.has_traffic() && is_amid_incidents(session)
-        };
-        if is_own_run && (is_busy || has_changed) {
+        if is_own_run && (is_busy || transition.moves_end(session, &self.picture.table.grid, &grid)) {
             self.motion.prolong(session.now());
         }
         let is_at_rest = is_own_run && session.now() >= self.motion.horizon();
