@@ -16,7 +16,7 @@ const SLUGS = readdirSync(SCENARIOS).filter((name) => name.endsWith(".toml")).ma
 
 async function faultsAt(page, step) {
   await page.locator(`[data-testid=story][data-step="${step}"][data-moving=false]`).waitFor();
-  await page.locator(".server").first().waitFor();
+  await page.getByTestId(/^server-/).first().waitFor();
   await page.evaluate(() => globalThis.probe.settled());
   return page.getByTestId("stage").evaluate(illegible);
 }
@@ -50,13 +50,7 @@ test("every step of every story is legible on its own page on a phone", async ()
     await page.goto(`${site.origin}/#/example/${slug}`);
     await page.getByRole("heading", { level: 1, name: titleOf(slug), exact: true }).waitFor();
     for (let step = 1; step <= stepsOf(slug); step++) {
-      await page.locator(`[data-testid=story][data-step="${step}"][data-moving=false]`).waitFor();
-      await page.getByTestId(/^server-/).first().waitFor();
-      await page.evaluate(() => globalThis.probe.settled());
-      // A story in the table has no stage.
-      for (const stage of await page.getByTestId("stage").all()) {
-        faults.push(...(await stage.evaluate(illegible)).map((fault) => `${slug} step ${step}: ${fault}`));
-      }
+      faults.push(...(await faultsAt(page, step)).map((fault) => `${slug} step ${step}: ${fault}`));
       await page.getByTestId("step-next").dispatchEvent("click");
     }
   }
