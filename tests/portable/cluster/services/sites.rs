@@ -93,3 +93,13 @@ fn errors_name_the_tier_that_a_server_is_needed_in() -> Outcome {
     assert!(error.reason().ends_with("Add a server to the tier db."), "{error}");
     Ok(())
 }
+
+#[test]
+fn a_large_cluster_finds_the_zone_that_has_both_instances() -> Outcome {
+    // There are 26 zones, so S5 and S31 share the fifth.
+    let mut cluster = Cluster::new(32)?;
+    cluster.write("a", "one")?;
+    cluster.add_service("web", &reader(2).servers(["S5", "S31"]))?;
+    assert_eq!(cluster.critical_zones("web")?, ["E"]);
+    Ok(())
+}

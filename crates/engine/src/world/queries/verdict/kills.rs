@@ -1,6 +1,6 @@
 //! Kills servers in a copy of the world. The verdicts on services, both guides and the grader all use this trial.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::Troubles;
 use super::calls::Sample;
@@ -13,7 +13,7 @@ use crate::world::requests::CLIENT;
 use crate::world::view::service::ServiceDescription;
 
 /// A service with more servers has only one of each role killed, or up to this many if that one matters.
-const EXHAUSTIVE_LIMIT: usize = 16;
+pub(super) const EXHAUSTIVE_LIMIT: usize = 16;
 
 /// A copy of the world in which some servers were killed at once, and a failover has had its time. No instance is replaced.
 pub struct KillTrial(World);
@@ -54,8 +54,6 @@ struct Role {
 pub(super) struct TriedKills {
     pub scope: Scope,
     pub single_points: Vec<SinglePoint>,
-    /// The servers that need no trial, because the kill of one in the same role did no harm.
-    pub cleared: BTreeSet<ServerId>,
 }
 
 impl TriedKills {
@@ -78,15 +76,9 @@ impl<'a> KillTrials<'a> {
     pub fn tried_kills(&mut self, service: &ServiceDescription) -> TriedKills {
         let all = self.world.servers_of_service(&service.name);
         let mut servers = Vec::new();
-        let mut cleared = BTreeSet::new();
         for alike in self.world.by_role(service, &all) {
             let matters = all.len() <= EXHAUSTIVE_LIMIT || self.single_point(&service.name, alike[0]).is_some();
-            if matters {
-                servers.extend(alike.into_iter().take(EXHAUSTIVE_LIMIT));
-            } else {
-                servers.push(alike[0]);
-                cleared.extend(alike);
-            }
+            servers.extend(alike.into_iter().take(if matters { EXHAUSTIVE_LIMIT } else { 1 }));
         }
         servers.sort_unstable();
         let single_points = servers.iter().filter_map(|server| self.single_point(&service.name, *server)).collect();
@@ -94,7 +86,7 @@ impl<'a> KillTrials<'a> {
         if servers.len() < all.len() {
             scope = scope.without(Omission::Cases("servers in the same role as a tested one".to_owned()));
         }
-        TriedKills { scope, single_points, cleared }
+        TriedKills { scope, single_points }
     }
 
     pub fn single_point(&mut self, name: &str, server: ServerId) -> Option<SinglePoint> {
@@ -142,7 +134,7 @@ impl World {
     }
 
     /// Groups the servers that have the same role.
-    fn by_role(&self, service: &ServiceDescription, servers: &[ServerId]) -> Vec<Vec<ServerId>> {
+    pub(super) fn by_role(&self, service: &ServiceDescription, servers: &[ServerId]) -> Vec<Vec<ServerId>> {
         let cluster = &self.cluster;
         let group = service.reads.and_then(|file| cluster.catalogue.group(file));
         let leader = group.and_then(|group| cluster.group_status(group)?.leader);

@@ -162,7 +162,7 @@ impl World {
         zones: &mut ZoneTrials<'_>,
     ) -> ServiceRow {
         let tried = kills.tried_kills(service);
-        let zones = zones.tried_zones(service, kills, &tried.cleared);
+        let zones = zones.tried_zones(service, kills);
         let is_at_risk = tried.has_fatal_kill();
         let verdict = if is_at_risk { ServiceVerdict::AtRisk } else { ServiceVerdict::Up };
         let advice = if is_at_risk { self.redundancy_plan(service) } else { Vec::new() };

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Troubles;
-use super::kills::KillTrials;
+use super::kills::{EXHAUSTIVE_LIMIT, KillTrials};
 use crate::sim::{ServerId, ZoneId};
 use crate::world::engine::World;
 use crate::world::ledger::services::CriticalZone;
@@ -27,27 +27,33 @@ impl<'a> ZoneTrials<'a> {
         Self { world, troubles: BTreeMap::new() }
     }
 
-    pub fn tried_zones(
-        &mut self,
-        service: &ServiceDescription,
-        kills: &mut KillTrials<'_>,
-        cleared: &BTreeSet<ServerId>,
-    ) -> TriedZones {
+    pub fn tried_zones(&mut self, service: &ServiceDescription, kills: &mut KillTrials<'_>) -> TriedZones {
         let mut tried = TriedZones { critical: Vec::new(), has_shared_zone: false };
-        for (zone, servers) in self.servers_by_zone(service) {
+        let involved = self.world.servers_of_service(&service.name);
+        let roles = self.world.by_role(service, &involved);
+        // A large service needs only one harmless trial for all zones that have the same roles.
+        let mut harmless: BTreeSet<Vec<usize>> = BTreeSet::new();
+        for (zone, servers) in self.servers_by_zone(&involved) {
             tried.has_shared_zone |= servers.len() > 1;
+            let count_in_zone = |alike: &Vec<ServerId>| servers.iter().filter(|server| alike.contains(server)).count();
+            let role_counts: Vec<usize> = roles.iter().map(count_in_zone).collect();
+            if involved.len() > EXHAUSTIVE_LIMIT && harmless.contains(&role_counts) {
+                continue;
+            }
             let trouble = match servers[..] {
-                [only] if cleared.contains(&only) => None,
                 [only] => kills.single_point(&service.name, only).map(|point| point.trouble),
                 _ => self.troubles_without(zone).get(&service.name).cloned(),
             };
-            tried.critical.extend(trouble.map(|trouble| CriticalZone { zone, servers, trouble }));
+            if let Some(trouble) = trouble {
+                tried.critical.push(CriticalZone { zone, servers, trouble });
+            } else {
+                harmless.insert(role_counts);
+            }
         }
         tried
     }
 
-    fn servers_by_zone(&self, service: &ServiceDescription) -> BTreeMap<ZoneId, Vec<ServerId>> {
-        let involved = self.world.servers_of_service(&service.name);
+    fn servers_by_zone(&self, involved: &[ServerId]) -> BTreeMap<ZoneId, Vec<ServerId>> {
         let mut zones: BTreeMap<ZoneId, Vec<ServerId>> = BTreeMap::new();
         for (id, server) in self.world.cluster.servers.iter().filter(|(id, _)| involved.contains(id)) {
             zones.entry(server.zone()).or_default().push(id);
