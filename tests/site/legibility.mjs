@@ -35,10 +35,8 @@ export function illegible(stage) {
     const box = shrunk(line, 0.5, line.height * 0.22);
     for (const ancestor of ancestors(parent).filter((one) => getComputedStyle(one).overflowX !== "visible")) {
       const clip = ancestor.getBoundingClientRect();
-      // The table scrolls if its rows don't fit. The stage never does.
-      const below = ancestor.matches(".table") ? ancestor.scrollHeight - ancestor.clientHeight - ancestor.scrollTop : 0;
       const isTooWide = box.left < clip.left || box.right > clip.right;
-      if ((isTooWide && (ancestor === stage || !parent.closest(ANY_LENGTH) || parent.matches("i"))) || box.top < clip.top - 1 || box.bottom > clip.bottom + below + 1) {
+      if ((isTooWide && (ancestor === stage || !parent.closest(ANY_LENGTH) || parent.matches("i"))) || box.top < clip.top - 1 || box.bottom > clip.bottom + 1) {
         report(`is cut off by ${name(ancestor)}`);
       }
       box.left = Math.max(box.left, clip.left);
