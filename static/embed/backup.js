@@ -39,10 +39,11 @@ export class Backup {
    *
    * @param {PlatformRecord} record
    * @param {string[]} scopes
-   * @returns {Promise<boolean>} whether there was any
+   * @returns {Promise<string[]>} their texts
    */
   async restore(record, scopes) {
-    let isRestored = false;
+    /** @type {string[]} */
+    const restored = [];
     await this.#enqueue(async (student) => {
       for (const scope of scopes) {
         /** @type {Copy[]} */
@@ -50,12 +51,12 @@ export class Backup {
         for (const { id, text } of copies.filter(({ id }) => !this.#merged.includes(id))) {
           if (await record.resume(text, `backup ${id}`)) {
             this.#merged.push(id);
-            isRestored = true;
+            restored.push(text);
           }
         }
       }
     });
-    return isRestored;
+    return restored;
   }
 
   /**

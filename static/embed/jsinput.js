@@ -32,11 +32,12 @@
     const [from, present] = [state, beginnings];
     const [{ SITE, notice, show }, { Record }, { Tabs }, { Backup }] = await scripts;
     const next = await Record.of(SITE, { keepsAnswers: true });
-    const isRead = await next.resume(from);
+    if (!(await next.resume(from))) {
+      next.keepUnreadable(from);
+    }
     if (present !== beginnings) {
       return;
     }
-    notice(isRead ? "" : "Your saved progress can't be read, so you are starting over.", "resume");
     page?.remove();
     tabs?.close();
     record = next;
@@ -48,7 +49,7 @@
       backup.save(next, scope);
       saving = saving.then(async () => {
         const text = await next.text(STATE_LIMIT);
-        if (present === beginnings && text !== null) {
+        if (present === beginnings && text !== null && !next.hasUnreadable) {
           state = text;
         }
       }).catch((error) => notice(`Your progress could not be saved (${error.message}).`, "save"));

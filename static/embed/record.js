@@ -71,6 +71,8 @@ export class Record {
   #unmerged = NO_MARK;
   /** The last copy from each other tab, or from the platform. */
   #copies = new Map();
+  /** @type {string[]} The platform's texts that can't be read, until the student has downloaded and deleted them in the page. */
+  #unreadable = [];
   /** The tries and submissions in the saved text, which hold until the page reports; `null` if it has none. */
   #summary = null;
   #weights;
@@ -121,6 +123,20 @@ export class Record {
     return true;
   }
 
+  /**
+   * Gives the page a saved text that can't be read. The page tells the student, and offers it for download.
+   * @param {string} text
+   */
+  keepUnreadable(text) {
+    this.onCopy(text);
+    this.#unreadable.push(text);
+  }
+
+  /** Whether the platform has a text that can't be read, which no save may replace. */
+  get hasUnreadable() {
+    return this.#unreadable.length > 0;
+  }
+
   /** Takes the mark that the platform has. Unless the saved text accounts for it, it never gets worse. */
   startFrom(before) {
     this.#before = before;
@@ -131,7 +147,7 @@ export class Record {
 
   /** The progress as text, for the page. */
   get progress() {
-    return this.#progress;
+    return [this.#progress, ...this.#unreadable].join(SEPARATOR);
   }
 
   /** Takes a report of the page, and returns whether anything is new in it. */
@@ -139,6 +155,8 @@ export class Record {
     const isNew = JSON.stringify(report) !== JSON.stringify(this.#report);
     if (report.progress === null) {
       this.#floor = higher(this.#floor, higher(this.#before, this.#unmerged));
+    } else {
+      this.#unreadable = [];
     }
     this.#unmerged = NO_MARK;
     this.#progress = report.progress ?? this.#progress;
@@ -151,9 +169,9 @@ export class Record {
     return this.#report !== null;
   }
 
-  /** A text that changes with the student's work, but not when an exercise is only opened. */
+  /** A text that changes with the student's work and when saving resumes, but not when an exercise is only opened. */
   get work() {
-    return this.#report?.work;
+    return this.#report ? `${this.#report.progress === null} ${this.#report.work}` : undefined;
   }
 
   get #mark() {

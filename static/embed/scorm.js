@@ -299,7 +299,9 @@ class Platform {
    */
   async report(record, ms, text) {
     const [standard, extension] = text?.split(" ") ?? [];
-    this.#knownTexts = [text ?? "", ...this.#knownTexts.filter((known) => known !== text).slice(0, 1)];
+    if (text !== null) {
+      this.#knownTexts = [text, ...this.#knownTexts.filter((known) => known !== text).slice(0, 1)];
+    }
     const values = {
       [this.#version.location]: this.attempt,
       ...(standard && { "cmi.suspend_data": standard }),
@@ -473,9 +475,10 @@ class Session {
     const { givesCredit } = platform;
     // Work without credit must not count at a later launch.
     this.#backup = new Backup(givesCredit ? this.#student : "");
-    const isRestored = await this.#backup.restore(this.#record, [platform.attempt, this.#unknownAttempt]);
-    if (!isReadable && !isRestored) {
-      notice("Your saved progress can't be read, so you are starting over. You keep your score until you improve on it.", "resume");
+    const restored = await this.#backup.restore(this.#record, [platform.attempt, this.#unknownAttempt]);
+    // A text that the platform has truncated adds nothing to the browser's copy of it.
+    if (!isReadable && !restored.some((text) => text.startsWith(saved))) {
+      this.#record.keepUnreadable(saved);
     }
     if (!givesCredit) {
       notice("Your learning platform opened this activity without credit, so what you do now may not change your grade.", "credit");
@@ -611,7 +614,10 @@ class Session {
         return;
       }
       // Another tab may have saved since, if the platform shares its values between them.
-      await resume(this.#record, this.#platform.newText());
+      const saved = this.#platform.newText();
+      if (!(await resume(this.#record, saved))) {
+        this.#record.keepUnreadable(saved);
+      }
       const changes = this.#changes;
       const text = await this.#platform.textOf(this.#record);
       const rest = this.#backup.isWorking ? "Continue in this browser, which keeps the rest." : "";
@@ -623,7 +629,8 @@ class Session {
 
   #report() {
     this.#sentChanges = this.#latest.changes;
-    return this.#platform.report(this.#record, Date.now() - this.#began, this.#latest.text);
+    const text = this.#record.hasUnreadable ? null : this.#latest.text;
+    return this.#platform.report(this.#record, Date.now() - this.#began, text);
   }
 
   /** Commits once the outcome of the previous commit is known, and plans a retry if this one may be lost. */

@@ -90,7 +90,7 @@ async function launch() {
     if (answer.ok) {
       const text = await answer.text();
       if (text !== known && !(await record.resume(text))) {
-        notice("Your saved progress can't be read, so you are starting over. Your earlier results are still recorded.", "resume");
+        record.keepUnreadable(text);
       }
       known = text;
       // Some stores hide their ETag from pages of other origins.
@@ -207,6 +207,9 @@ async function launch() {
   async function mergeAndStore(merges = 0) {
     const before = known;
     await load();
+    if (record.hasUnreadable) {
+      return;
+    }
     if (merges > 0 && known === before && "If-Match" in precondition) {
       // Nobody else has saved, so the store doesn't recognize its ETag. A compressing proxy changes it.
       precondition = { "If-Match": "*" };
@@ -234,7 +237,7 @@ async function launch() {
       clearTimeout(retry);
       try {
         await mergeAndStore();
-        if (ownBackup === lastBackup && stateLimit === STATE_LIMIT) {
+        if (ownBackup === lastBackup && stateLimit === STATE_LIMIT && !record.hasUnreadable) {
           backup.clear();
         }
         wait = FIRST_RETRY_MS;

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, serve, takeLesson, until, visit, within } from "./browser.mjs";
-import { CHALLENGE, handIn, isBackedUp, savedRecord, solvedAttempt } from "./records.mjs";
+import { CHALLENGE, NEWER_RECORD, downloadUnreadable, handIn, isBackedUp, savedRecord, solvedAttempt } from "./records.mjs";
 
 /** Runs in the platform's window. With `sop` it calls the frame's functions, and otherwise it sends messages. */
 function installProblem(address, sop, initialState) {
@@ -86,6 +86,24 @@ test("Open edX: every submit has the score and the submissions from before the r
   assert.deepEqual([last.score, last.passed, exercisesOf(last)], [1, true, [CHALLENGE, "waiting-for-some"]]);
   assert.equal(last.submissions[0], first.submissions[0]);
   assert.deepEqual(page.complaints, []);
+  await page.context().close();
+});
+
+test("Open edX: a state that can't be read stays until the student has downloaded and deleted it", async () => {
+  const page = await visit(`${platform.origin}/problem`);
+  const frame = page.frameLocator("iframe").frameLocator("iframe");
+  await page.evaluate((state) => window.render(state), NEWER_RECORD);
+  await within(frame)("unreadable-progress").waitFor();
+  await within(frame)("lesson-waiting-for-some").click();
+  await takeLesson(frame);
+  const problemFrame = page.mainFrame().childFrames()[0];
+  const state = () => problemFrame.evaluate(() => window.getState());
+  assert.equal(await state(), NEWER_RECORD);
+  await downloadUnreadable(page, frame, NEWER_RECORD);
+  // A frame of another origin also shows the text to copy.
+  await frame.getByRole("button", { name: "Close" }).click();
+  await within(frame)("unreadable-delete").click();
+  await until(async () => (await state()) !== NEWER_RECORD, "the state is replaced");
   await page.context().close();
 });
 

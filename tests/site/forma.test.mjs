@@ -228,6 +228,7 @@ test("Forma: the browser restores what another computer has overwritten, but not
   await truncated.find(`challenge-${CHALLENGE}`).getByText("solved").waitFor();
   await until(() => score("a") === share(server, 2), "the gradebook has the score again");
   assert.equal(await truncated.notice.textContent(), "");
+  assert.equal(await truncated.find("unreadable-progress").count(), 0);
 
   // The earlier attempt's tab is still open.
   server.students.a = {};

@@ -1,5 +1,6 @@
 // Saved records that put a student one click away from a result.
 
+import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 
@@ -19,6 +20,17 @@ export const solvedAttempt = () =>
 
 /** The text that a platform stored for a student in the first format. */
 export const savedRecord = (record) => `r1:${deflateRawSync(JSON.stringify({ best: {}, ...record })).toString("base64")}`;
+
+/** The text that a later release might store. */
+export const NEWER_RECORD = "r3:AAECAwQF";
+
+/** Downloads the saved text that the page can't read, and checks the file. */
+export async function downloadUnreadable(tab, frame, text) {
+  const find = within(frame);
+  await find("unreadable-progress").getByText("New progress won’t be saved").waitFor();
+  const [download] = await Promise.all([tab.waitForEvent("download"), find("unreadable-download").click()]);
+  assert.ok(readFileSync(await download.path(), "utf8").endsWith(text));
+}
 
 /** The content of a text of any format. */
 export const readRecord = (text) => JSON.parse(inflateRawSync(Buffer.from(text.slice("r1:".length), "base64")));

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { folder, packages, require, serve, takeLesson, until, visit, within } from "./browser.mjs";
-import { ifFinished, readRecord, savedRecord } from "./records.mjs";
+import { downloadUnreadable, ifFinished, readRecord, savedRecord } from "./records.mjs";
 
 const { unzipSync, strFromU8 } = require("fflate");
 const { validateXML } = require("xmllint-wasm");
@@ -150,15 +150,23 @@ test("SCORM 1.2: the score follows the total when the course has grown, and a re
   await window.context().close();
 });
 
-test("a saved text that can't be read costs no score, and is told", async () => {
+test("a saved text that can't be read costs no score, and stays until the student has downloaded and deleted it", async () => {
   const [version] = VERSIONS;
   const { state, enter, page } = await school(version, "lesson");
-  state.saved = { cmi: { suspend_data: "r1:???", core: { lesson_status: "passed", score: { raw: "80" } } } };
+  const damaged = "r1:???";
+  state.saved = { cmi: { suspend_data: damaged, core: { lesson_status: "passed", score: { raw: "80" } } } };
   const window = await enter();
-  await within(page(window))("answer-v2").waitFor();
-  await window.frameLocator("iframe").getByText("can't be read").waitFor();
-  assert.equal(await window.evaluate(() => read("cmi.core.score.raw")), "80");
-  assert.equal(await window.evaluate(() => read("cmi.core.lesson_status")), "passed");
+  const read = (name) => window.evaluate((name) => read(name), name);
+  await within(page(window))("unreadable-progress").waitFor();
+  assert.equal(await read("cmi.core.score.raw"), "80");
+  assert.equal(await read("cmi.core.lesson_status"), "passed");
+  await takeLesson(page(window));
+  await until(async () => (await read("cmi.core.score.raw")) === "100", "the score is saved");
+  assert.equal(await read("cmi.suspend_data"), damaged);
+  await downloadUnreadable(window, page(window), damaged);
+  await within(page(window))("unreadable-delete").click();
+  await until(async () => (await read("cmi.suspend_data")) !== damaged, "the text is replaced");
+  assert.match(readRecord(await read("cmi.suspend_data")).progress, /done = true/);
   await window.context().close();
 });
 

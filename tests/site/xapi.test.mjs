@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { test } from "node:test";
 
 import { dist, folder, require, serve, takeLesson, until, visit, within } from "./browser.mjs";
-import { CHALLENGE, backedUpTexts, handIn, ifFinished, isBackedUp, readRecord, savedRecord, solvedAttempt } from "./records.mjs";
+import { CHALLENGE, NEWER_RECORD, backedUpTexts, downloadUnreadable, handIn, ifFinished, isBackedUp, readRecord, savedRecord, solvedAttempt } from "./records.mjs";
 
 const { default: validate } = require("@learninglocker/xapi-validation");
 
@@ -120,6 +120,25 @@ test("while the store fails nothing is lost, and the learner is told", async () 
   assert.deepEqual(verbs(kept), ["initialized", "passed", "terminated", "initialized"]);
   assert.deepEqual([...kept.auth], ["Basic YTpj"]);
   await until(() => ifFinished(kept.state), "the store has the progress of the first visit");
+  await window.context().close();
+});
+
+test("a state that can't be read stays until the student has downloaded and deleted it", async () => {
+  const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });
+  const { kept, site: records } = await store();
+  const window = await visit(address(site, records, { exercises: "waiting-for-some" }), { allowed: /404/ });
+  const frame = window.frameLocator("iframe");
+  await until(() => kept.state, "the visit is saved");
+  // A later release saves on another computer.
+  kept.state = NEWER_RECORD;
+  await takeLesson(frame);
+  await until(() => verbs(kept).includes("passed"), "the store hears of the result");
+  await within(frame)("unreadable-progress").waitFor();
+  assert.equal(kept.state, NEWER_RECORD);
+  await downloadUnreadable(window, frame, NEWER_RECORD);
+  await within(frame)("unreadable-delete").click();
+  await until(() => kept.state !== NEWER_RECORD, "the state is replaced");
+  assert.match(readRecord(kept.state).progress, /done = true/);
   await window.context().close();
 });
 
