@@ -101,6 +101,28 @@ test("unreadable progress stays in place when there is no room for a backup", ()
   assert.match(await storedProgress(lab), /waiting-for-some/);
 }));
 
+test("students who share a browser download and delete only their own unreadable progress", () => withLab(DESKTOP, IDLE, async (lab) => {
+  const work = (student, text) => `[[record]]\nstudent = "${student}"\ntext = "${text}"\n`;
+  // It leaves no room for a backup.
+  const ofAda = work("ada", "x".repeat(3 << 20));
+  const ofBob = work("bob", "short");
+  const enterAs = async (student) => {
+    await lab.page.goto(new URL(`?assignment=week-3&student=${student}#/course`, lab.page.url()).href);
+    await lab.find("course");
+  };
+  await storeProgress(lab, `progress = 3\n${ofAda}${ofBob}`);
+  await enterAs("eve");
+  assert.equal(await lab.count("[data-testid=unreadable-download]"), 0);
+  await lab.click("unreadable-set-aside");
+  await lab.page.getByTestId("unreadable-progress").waitFor({ state: "detached" });
+  for (const [student, own] of [["bob", ofBob], ["ada", ofAda]]) {
+    await enterAs(student);
+    assert.ok((await downloadProgress(lab)) === `progress = 3\n${own}`, `the download of ${student} differs`);
+    await lab.click("unreadable-delete");
+    await lab.page.getByTestId("unreadable-progress").waitFor({ state: "detached" });
+  }
+}));
+
 test("unreadable progress from another tab is kept", () => withLab(DESKTOP, COURSE_MAP, async (lab) => {
   await lab.find("course");
   await storeProgress(lab, NEWER_PROGRESS);

@@ -1,7 +1,7 @@
 //! Single stories of tabs, revisions and student IDs.
 
 use replicarium_course::Exercise;
-use replicarium_course::progress::{Assigned, Draft, Learner, StoredProgress};
+use replicarium_course::progress::{Assigned, Draft, Learner, Progress, StoredProgress};
 
 use super::tab::{KEY, Tab, course, exercise, folder_of, gradebook, read, student};
 use crate::replicarium;
@@ -19,6 +19,12 @@ fn a_platforms_score_follows_the_total_when_an_exercise_is_added() {
     assert!(tab.progress.mark(&tab.learner, &before).has_passed);
     let mark = tab.progress.mark(&tab.learner, &[before[0].clone(), Assigned::new("which-gone", Some(4))]);
     assert_eq!((mark.score, mark.has_passed, mark.is_complete), (0.5, false, false));
+}
+
+#[test]
+fn a_file_of_another_kind_is_named() {
+    let error = StoredProgress::read("week-3.toml", "version = 2").map(drop).unwrap_err();
+    assert_eq!(error.to_string(), "week-3.toml is not a progress file");
 }
 
 #[test]
@@ -133,6 +139,51 @@ fn a_backup_has_the_present_students_work_and_no_trace_of_another() {
     }
     for id in ["which-gone", "memo-lesson"] {
         assert_eq!(read(&text).standing(&tab.learner, id), tab.standing(id));
+    }
+}
+
+/// Progress of a visitor without an ID and then of two students, as a later version might write it.
+fn newer_shared_text() -> String {
+    let mut tab = Tab::default();
+    tab.submit(&exercise("memo-lesson", 1), true, 1);
+    for (time, id, solved) in [(2, "Ada", "lose-memo"), (3, "Bob", "which-gone")] {
+        tab.switch_to(student(id), time);
+        tab.progress.set_name(&tab.learner, &format!("Name of {id}"), time);
+        tab.submit(&exercise(solved, 1), true, time);
+    }
+    tab.progress.text_with_summary(&tab.learner).replace("progress = 2", "progress = 3")
+}
+
+#[test]
+fn unreadable_text_gives_each_student_only_their_own_work_and_keeps_the_rest() {
+    let text = newer_shared_text();
+    let divide = |text: &str, learner: &Learner| Progress::default().divide_unreadable(text, learner);
+    let traces = |text: &str| -> Vec<&str> {
+        let text = text.to_lowercase();
+        ["ada", "bob", "memo-lesson", "lose-memo", "which-gone"].into_iter().filter(|one| text.contains(one)).collect()
+    };
+    assert_eq!(divide(&text, &student("Eve")), None);
+    assert_eq!(traces(&divide(&text, &Learner::default()).unwrap().own), ["memo-lesson"]);
+    let bob = divide(&text, &student("bob")).unwrap();
+    assert_eq!(traces(&bob.own), ["bob", "which-gone"]);
+    let rest = bob.rest.unwrap();
+    assert_eq!(rest.len() + bob.own.len(), text.len() + "progress = 3\n".len());
+    assert_eq!(divide(&rest, &student("bob")), None);
+    let ada = divide(&rest, &student("Ada")).unwrap();
+    assert_eq!(traces(&ada.own), ["ada", "memo-lesson", "lose-memo"]);
+    let repaired = read(&ada.own.replace("progress = 3", "progress = 2"));
+    assert!(repaired.standing(&student("Ada"), "lose-memo").has_passed());
+}
+
+#[test]
+fn damage_gives_no_student_the_work_of_another() {
+    let text = newer_shared_text();
+    let joined = text.replace("[[record]]\nexercise = \"which-gone\"", "exercise = \"which-gone\"");
+    let unclosed = text.replace("\nstudent = \"bob\"", "\nstudent = \"bob");
+    for damaged in [joined, unclosed] {
+        assert_ne!(damaged, text);
+        let own = Progress::default().divide_unreadable(&damaged, &student("Ada")).unwrap().own;
+        assert!(!own.contains("which-gone") && !own.contains("Bob"), "{own}");
     }
 }
 

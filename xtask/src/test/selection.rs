@@ -99,6 +99,7 @@ pub const SLOW_LAB: &[Test] = &[
     test("lesson", "every prediction is visible"),
     test("spacetime", "axe finds nothing in the diagram in the dark"),
     test("submission", "a design is attacked by hand and submitted without being applied"),
+    test("unreadable", "students who share a browser download and delete only their own"),
     test("variations", "every button of every scenario shows"),
 ];
 
@@ -110,6 +111,7 @@ pub const SLOW_SITE: &[Test] = &[
     test("database", "a pasted file fills in the form on a phone"),
     test("database", "two remedies in a row are undone one by one"),
     test("demo", "a demo shows an undo in its link"),
+    test("edx", "Open edX: a state that can't be read stays"),
     test("edx", "Open edX: an untouched second tab submits"),
     test("edx", "Open edX: work that was not submitted returns"),
     test("figure", "a Raft figure shows its timers and logs"),
@@ -130,6 +132,7 @@ pub const SLOW_SITE: &[Test] = &[
     test("front", "the gallery has a thumbnail for each example"),
     test("front", "three to eight servers fit every screen"),
     test("guide", "a crowded phone shows whole lines"),
+    test("guide", "each guide shows its question and its whole table"),
     test("guide", "five files fit into a laptop's window"),
     test("legibility", "every step of every story"),
     test("offline", "a link to a new exercise opens it, although"),
@@ -145,6 +148,7 @@ pub const SLOW_SITE: &[Test] = &[
     test("site", "on a phone the menu works by keyboard"),
     test("storage", "students who share a browser each get their own code"),
     test("workshop", "a find is told in steps, stays as a test"),
+    test("xapi", "a state that can't be read stays"),
 ];
 
 /// The ignored native tests that only `--deep` runs. The suite `native` runs the others, which are merely slow.

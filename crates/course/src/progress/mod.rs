@@ -21,6 +21,7 @@ mod score;
 mod shortening;
 mod standing;
 mod step;
+mod unreadable;
 mod version_1;
 
 use std::collections::BTreeMap;
@@ -36,6 +37,7 @@ pub use self::score::{Score, rescaled};
 pub use self::shortening::Shortening;
 pub use self::standing::Standing;
 pub use self::step::Step;
+pub use self::unreadable::DividedText;
 
 /// The owner of the work that was done outside an assignment.
 const NOBODY: &str = "";

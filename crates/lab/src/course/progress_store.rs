@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_course::progress::{Learner, Progress, StoredProgress};
+use replicarium_course::progress::{DividedText, Learner, Progress, StoredProgress};
 
 use replicarium_player::view::run_store::request_persistence;
 use replicarium_player::view::update::{self, Retry};
@@ -86,9 +86,9 @@ impl ProgressStore {
         (!self.is_held && embedding::has_untrusted_parent()).then_some(&self.worked_at)
     }
 
-    /// The texts that could not be read in full, oldest first.
-    pub(crate) fn unreadable(&self) -> &[String] {
-        &self.unreadable
+    /// A student's parts of the texts that could not be read in full, oldest first.
+    pub(crate) fn unreadable(&self, progress: &Progress, learner: &Learner) -> Vec<String> {
+        self.unreadable.iter().filter_map(|text| self.divide(text, progress, learner)).map(|parts| parts.own).collect()
     }
 
     /// Whether new progress is not being stored, because the unreadable text could not be backed up.
@@ -101,13 +101,37 @@ impl ProgressStore {
         self.has_failed
     }
 
-    /// Deletes the unreadable texts, and stores this progress in their place.
-    pub(crate) fn delete_unreadable(&mut self, progress: &mut Progress, learner: &Learner) {
+    /// Deletes the unreadable parts that a student has downloaded, and stores this progress. The rest stays in the
+    /// backups. Returns whether there was room for that, and changes nothing otherwise.
+    pub(crate) fn delete_unreadable(
+        &mut self,
+        downloaded: &[String],
+        progress: &mut Progress,
+        learner: &Learner,
+    ) -> bool {
         self.load(progress);
-        self.unreadable.clear();
+        let backups = self.backups();
+        let blocking = self.text().filter(|_| self.is_blocked);
+        let rest_of = |text: &String| match self.divide(text, progress, learner) {
+            Some(parts) if downloaded.contains(&parts.own) => parts.rest,
+            _ => Some(text.clone()),
+        };
+        let kept: Vec<String> = backups.iter().chain(&blocking).filter_map(rest_of).collect();
+        if blocking.is_some() {
+            // The browser has no room for a second copy of it.
+            self.set_in_browser(&Progress::default().text());
+        }
+        if self.replace_backups(&kept).is_none() {
+            self.replace_backups(&backups);
+            if let Some(text) = &blocking {
+                self.set_in_browser(text);
+            }
+            return false;
+        }
+        self.unreadable = kept.into_iter().filter(|text| !read(text).is_some_and(|stored| stored.is_whole)).collect();
         self.is_blocked = false;
-        self.replace_backups(&[]);
         self.write(progress, learner);
+        true
     }
 
     /// The text for an embedding page, which keeps the ID of the student's workshop drafts.
@@ -116,6 +140,20 @@ impl ProgressStore {
         match held.lines().find(|line| line.starts_with(DRAFTS_PREFIX)) {
             Some(line) => text.replacen('\n', &format!("\n{line}\n"), 1),
             None => text,
+        }
+    }
+
+    /// An embedding page holds the progress of one student only.
+    fn divide(&self, text: &str, progress: &Progress, learner: &Learner) -> Option<DividedText> {
+        if self.is_held {
+            return Some(DividedText { own: text.to_owned(), rest: None });
+        }
+        progress.divide_unreadable(text, learner)
+    }
+
+    fn set_in_browser(&self, text: &str) {
+        if let (Some(storage), Some(key), false) = (storage(), &self.key, self.is_held) {
+            storage.set_item(key, text).ok();
         }
     }
 
@@ -164,15 +202,13 @@ impl ProgressStore {
         }
     }
 
-    fn replace_backups(&self, texts: &[String]) {
+    fn replace_backups(&self, texts: &[String]) -> Option<()> {
         for number in 0..self.backups().len() {
             if let (Some(storage), Some(key)) = (storage(), self.backup_key(number)) {
                 storage.remove_item(&key).ok();
             }
         }
-        for text in texts {
-            self.back_up(text);
-        }
+        texts.iter().try_for_each(|text| self.back_up(text))
     }
 
     /// Copies a text to the first free backup key, unless a backup has it already.

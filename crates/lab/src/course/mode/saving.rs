@@ -86,19 +86,25 @@ impl CourseState {
     }
 
     pub(super) fn download_unreadable(&mut self) {
-        for (number, text) in (1..).zip(self.progress_store.unreadable()) {
+        self.downloaded_unreadable = self.progress_store.unreadable(&self.progress, &self.learner());
+        for (number, text) in (1..).zip(&self.downloaded_unreadable) {
             let name = format!("replicarium-progress-unreadable-{number}.toml");
             files::download(&name, &Content::new(text.as_bytes()));
         }
-        self.downloaded_unreadable = self.progress_store.unreadable().len();
     }
 
     pub(super) fn delete_unreadable(&mut self, out: &mut Effects) {
         let learner = self.learner();
-        self.progress_store.delete_unreadable(&mut self.progress, &learner);
+        let downloaded = std::mem::take(&mut self.downloaded_unreadable);
+        if !self.progress_store.delete_unreadable(&downloaded, &mut self.progress, &learner) {
+            return out.error("The rest of the unreadable progress can't be set aside, so nothing has been deleted.");
+        }
         self.show_progress();
-        self.downloaded_unreadable = 0;
-        out.announce("The unreadable progress has been deleted.");
+        out.announce(if downloaded.is_empty() {
+            "The unreadable progress has been set aside."
+        } else {
+            "The unreadable progress has been deleted."
+        });
         out.focus("main h1");
     }
 

@@ -31,8 +31,8 @@ pub(super) struct CourseState {
     pub(super) error: Option<LoadError>,
     pub(super) progress: Progress,
     pub(super) progress_store: ProgressStore,
-    /// How many unreadable texts were downloaded. They can be deleted once all of them were.
-    pub(super) downloaded_unreadable: usize,
+    /// The unreadable texts that were downloaded, and may therefore be deleted.
+    pub(super) downloaded_unreadable: Vec<String>,
     pub(super) starting: Option<StartingExercise>,
     pub(super) opened: Option<Opened>,
     /// The attempt that *Start over* has discarded, until the new one has begun.
@@ -74,7 +74,7 @@ impl CourseState {
         Self {
             progress,
             progress_store,
-            downloaded_unreadable: 0,
+            downloaded_unreadable: Vec::new(),
             source,
             shows_editor: false,
             map: None,
