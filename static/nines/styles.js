@@ -58,6 +58,7 @@ table { width: 100%; border-collapse: collapse; font-size: .92em }
 caption { padding: 6px 0; text-align: start; font-weight: 650 }
 th, td { padding: 5px 10px 5px 0; text-align: start; vertical-align: top; font-weight: 400; border-top: 1px solid var(--line) }
 th { color: var(--muted) }
+thead + tbody th { min-width: 4.6em }
 
 @container (width >= 1000px) {
   .root { grid-template-columns: 360px minmax(0, 1fr); contain-intrinsic-height: 618px; font-size: var(--t-lead); --control: 40px; --gap: 16px }

@@ -10,7 +10,7 @@ const METHOD = [
 
 /** @param {import("./program.js").Answer} answer */
 export function designsTable({ designs }) {
-  return table("The designs in the chart", ["Design", "Storage", "Price per TB and year", "Nines, independent failures", "Nines, all failures"], designs);
+  return table("The designs in the chart", ["Design", "Storage", "Price per TB and year", "Nines, independent failures", "Nines, all failures", "Nines of availability"], designs);
 }
 
 /** @param {import("./program.js").Answer} answer */

@@ -24,13 +24,15 @@ test("below a sub-path, the page follows its inputs, finds a design for a goal, 
   const page = await visit(`${host.origin}/some/path/nines/index.html`, { width: 390, height: 844 });
   await shows(page, "sentence", /^6 nines:/);
   await page.locator("[data-testid=any-loss][aria-busy=false]").waitFor();
-  await page.getByRole("row", { name: /^6 \+ 3 1\.50×/ }).waitFor();
+  await page.locator(".chart svg").waitFor();
+  assert.deepEqual(await page.locator(".design .label").allTextContents(), ["1 copy", "2 copies", "3 copies"]);
   await choose(page, "burst", "none");
   await shows(page, "sentence", /^10 nines:/);
   await choose(page, "goal", "11 nines");
   await press(page, /^Use \d+ \+ \d+$/);
   await page.reload();
   await shows(page, "sentence", /^11 nines:/);
+  await page.getByRole("row", { name: /^6 \+ 3 1\.50×/ }).waitFor();
   assert.deepEqual(await illegible(page), []);
   await assertAccessible(page);
 

@@ -44,6 +44,12 @@ impl Design {
         f64::from(self.width()) / f64::from(self.data)
     }
 
+    /// Whether the model can represent it.
+    #[must_use]
+    pub fn is_supported(self) -> bool {
+        self.checked().is_ok()
+    }
+
     pub(crate) fn checked(self) -> Result<Self, String> {
         if self.data == 0 {
             Err("a file needs at least one copy or data shard".into())

@@ -199,8 +199,14 @@ impl Model {
     /// This design, and the common ones that are possible with the same inputs, by rising overhead.
     #[must_use]
     pub fn points(&self) -> Vec<Point> {
-        let common = COMMON_DESIGNS.into_iter().filter_map(|design| self.with_design(design));
-        let mut points = common.map(|other| self.point_of(&other)).collect();
+        self.points_beside(&COMMON_DESIGNS)
+    }
+
+    /// The same for other designs, which must be ordered by overhead.
+    #[must_use]
+    pub fn points_beside(&self, others: &[Design]) -> Vec<Point> {
+        let possible = others.iter().filter_map(|design| self.with_design(*design));
+        let mut points = possible.map(|other| self.point_of(&other)).collect();
         insert(&mut points, self.point());
         points
     }

@@ -110,7 +110,7 @@ fn moment(session: &Session) -> Vec<String> {
     let panes = tabs.into_iter().chain(view.servers.iter().map(|server| (Tab::Inspect, Some(server.id)))).map(|(tab, selected)| {
         let lines = selected.map(|id| [session.server_lines(id), pieces::lines(session, &view, id)].concat());
         html! {
-            <Panes {tab} wanted={crate::copies::stepper::WantedCopies::new(session, &view)} backups={crate::panes::backups::Backups::from_session(session)} view={view.clone()} {start} figures={figures.clone()} broken={broken.clone()} {selected}
+            <Panes {tab} designs={crate::panes::nines::Designs::new(session, &view)} wanted={crate::copies::stepper::WantedCopies::new(session, &view)} backups={crate::panes::backups::Backups::from_session(session)} view={view.clone()} {start} figures={figures.clone()} broken={broken.clone()} {selected}
                 lines={lines.unwrap_or_default()} failures={failures.clone()} has_search=true event={None} moment={None} act={act.clone()} />
         }
     });

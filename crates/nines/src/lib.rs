@@ -1,12 +1,14 @@
 //! The durability model for `static/nines/`, without the engine. `program.d.ts` there describes the JSON.
 
 use replicarium_durability::chart::Chart;
-use replicarium_durability::{Goal, INPUTS, Input, InputError, Inputs, Model, Point, Sampler, format};
+use replicarium_durability::{Design, Goal, INPUTS, Input, InputError, Inputs, Model, Point, Sampler, format};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 const SEED: u64 = 61;
 const GOAL: &str = "goal";
+/// The chart has erasure codes only once the reader has chosen one.
+const FEW_COPIES: [Design; 3] = [Design::copies(1), Design::copies(2), Design::copies(3)];
 
 /// The fields of the form, as JSON.
 #[wasm_bindgen]
@@ -56,7 +58,7 @@ impl Calculation {
         }
         let model = Model::new(&inputs).map_err(refusal)?;
         let cheapest = goal.as_ref().and_then(|goal| model.cheapest(goal));
-        let mut points = model.points();
+        let mut points = if inputs.design().data == 1 { model.points_beside(&FEW_COPIES) } else { model.points() };
         points.extend(cheapest.filter(|found| points.iter().all(|point| point.design != found.design)));
         Ok(Self { sampler: Sampler::new(&model, SEED), model, goal, cheapest, points })
     }
@@ -79,6 +81,7 @@ impl Calculation {
                 format::dollars(point.price_per_terabyte),
                 format!("{:.1}", point.independent_nines),
                 format!("{:.1}", point.nines),
+                format!("{:.1}", point.availability_nines),
             ])
         });
         let downtime = summary.availability.parts.iter().map(|part| {

@@ -17,6 +17,7 @@ use crate::labels::{self, Shared};
 use crate::names;
 use crate::panes::backups::Backups;
 use crate::panes::invariants::Invariants;
+use crate::panes::nines::Designs;
 use crate::panes::services;
 use crate::stage::service;
 use crate::violations::ViolationView;
@@ -26,6 +27,7 @@ pub(crate) struct Props {
     pub(crate) view: Shared<View>,
     pub(crate) verdicts: Verdicts,
     pub(crate) wanted: WantedCopies,
+    pub(crate) designs: Designs,
     pub(crate) backups: Backups,
     pub(crate) applied_twice: Vec<FileId>,
     pub(crate) broken: Shared<Vec<ViolationView>>,
@@ -73,12 +75,17 @@ impl Component for LedgerPane {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { view, verdicts, backups, broken, locks, act, .. } = ctx.props();
+        let Props { view, verdicts, designs, backups, broken, locks, act, .. } = ctx.props();
         if service::serves_only(view) {
             return only_services(ctx.props());
         }
         let (verdict, title, sentence) = view.ledger.headline();
-        let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, ctx.props())) }</ul> };
+        let rows = html! {
+            <div key="rows">
+                <ul key="files" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, ctx.props())) }</ul>
+                { for designs.draw().filter(|_| locks.is_empty()) }
+            </div>
+        };
         let invariants = html! { <Invariants key="invariants" broken={broken.clone()} contracts={view.contracts.clone()} protocol={view.policy.description()}
         unpromised_loss={view.ledger.unpromised_loss()} act={act.clone()} /> };
         // The invariants go below the files, unless one is violated.

@@ -7,6 +7,7 @@ pub(crate) mod figures;
 pub(crate) mod inspector;
 pub(crate) mod invariants;
 pub(crate) mod ledger;
+pub(crate) mod nines;
 pub(crate) mod services;
 pub(crate) mod sidebar;
 
@@ -54,6 +55,7 @@ pub(crate) struct Props {
     #[prop_or_default]
     pub(crate) applied_twice: Vec<FileId>,
     pub(crate) wanted: WantedCopies,
+    pub(crate) designs: nines::Designs,
     /// Whether the ledger begins with the button *Try to break it*.
     pub(crate) has_search: bool,
     /// The details of the event selected in the space-time diagram.
@@ -89,6 +91,7 @@ impl Component for Panes {
             backups,
             applied_twice,
             wanted,
+            designs,
             has_search,
             event,
             moment,
@@ -97,7 +100,7 @@ impl Component for Panes {
         } = ctx.props();
         let pane = match tab {
             Tab::Ledger => {
-                html! { <>if *has_search { <div class="pane-action">{ search::button(locks, act) }</div> }<LedgerPane key="ledger" view={view.clone()} verdicts={verdicts.clone()} wanted={wanted.clone()} backups={backups.clone()} applied_twice={applied_twice.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /></> }
+                html! { <>if *has_search { <div class="pane-action">{ search::button(locks, act) }</div> }<LedgerPane key="ledger" view={view.clone()} verdicts={verdicts.clone()} wanted={wanted.clone()} designs={designs.clone()} backups={backups.clone()} applied_twice={applied_twice.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /></> }
             }
             Tab::Figures => html! { <FiguresPane key="figures" figures={figures.clone()} /> },
             Tab::Inspect => {

@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use super::backups::Backups;
 use super::figures::Figures;
+use super::nines::Designs;
 use super::{Panes, ledger};
 use crate::act::{Act, Tab};
 use crate::browser::dom;
@@ -143,7 +144,7 @@ impl Sidebar {
         let view = &monitor.snapshot().for_panes;
         html! {
             <Panes key="panes" tab={self.tab} view={view.clone()} verdicts={monitor.snapshot().verdicts.clone()} start={session.start()}
-                wanted={WantedCopies::new(session, view)} backups={Backups::from_session(session)} applied_twice={ledger::applied_twice(session, view)}
+                wanted={WantedCopies::new(session, view)} designs={Designs::new(session, view)} backups={Backups::from_session(session)} applied_twice={ledger::applied_twice(session, view)}
                 figures={self.metrics.clone()} broken={monitor.violations()} failures={self.failures(session, view)}
                 selected={self.inspected} lines={self.details.lines.clone()}
                 event={diagram.pinned_details()} moment={diagram.moment()} {has_search} {locks} act={act.clone()} />
