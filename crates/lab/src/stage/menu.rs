@@ -1,13 +1,12 @@
 //! The contents of the stage's context menus, as data.
 
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, ZoneId};
-use replicarium_engine::world::{
-    Command, CopyView, Direction, LinkView, ReadFrom, Role, ServerStatus, ServerView, View,
-};
+use replicarium_engine::world::{Command, CopyView, Direction, LinkView, ReadFrom, ServerView, View};
 use replicarium_stage::scene::{Scene, Topology};
+use replicarium_table::grid::server_menu::{MenuItem, ServerMenu};
 use yew::prelude::*;
 
-use crate::act::{Act, Dialog, Draft, ServerAction, Tab};
+use crate::act::{Act, Dialog, Draft, Tab};
 use crate::course::locks::Locks;
 use crate::faults::{self, Choices, Offer};
 use crate::geometry::Point;
@@ -140,8 +139,8 @@ impl MenuContext<'_> {
         let id = server.id;
         let has_files = !service::serves_only(self.view);
         let reword = |text: &str| labels::reword(text, self.view.policy.description());
-        let mut items: Vec<Item> =
-            self.server_actions(server).into_iter().map(|action| self.on_server(id, action)).collect();
+        let possible = ServerMenu::new(server, self.view).items().filter(|item| item.is_possible);
+        let mut items: Vec<Item> = possible.map(|item| self.on_server(id, item)).collect();
         items.extend(self.election_items(id));
         items.push(self.submenu("troubles", "Disk, clock, links…", "There are more faults.", Target::Faults(id)));
         items.push(self.item(
@@ -175,35 +174,8 @@ impl MenuContext<'_> {
         }
     }
 
-    fn server_actions(&self, server: &ServerView) -> Vec<ServerAction> {
-        use ServerAction::{Crash, CutOff, Kill, Pause, Promote, Remove, Restart, RestoreLinks, Resume, Wipe};
-        let links = if faults::is_cut_off(server.id.into(), self.view) { RestoreLinks } else { CutOff };
-        let mut actions = match server.status {
-            ServerStatus::Up => vec![Kill, Crash, links, Promote, Remove, Pause, Wipe],
-            ServerStatus::Paused => vec![Resume, Kill, Crash, links],
-            ServerStatus::Crashed => vec![Restart, Kill, links, Remove],
-            ServerStatus::Killed => vec![Restart, links, Remove],
-        };
-        // Promoting and wiping affect only files.
-        let has_files = !service::serves_only(self.view);
-        let can_promote = has_files && server.role != Role::Primary && self.view.policy.description().has_leader();
-        actions.retain(|action| match action {
-            Promote => can_promote,
-            Wipe => has_files,
-            _ => true,
-        });
-        actions
-    }
-
-    fn on_server(&self, server: ServerId, action: ServerAction) -> Item {
-        let acts = vec![Act::OnServer(server, action)];
-        let item = match (action, self.view.policy.description().roles()) {
-            (ServerAction::Promote, Some(roles)) => {
-                let label = if roles.is_appointed { action.label() } else { "Transfer leadership" };
-                self.item(action.slug(), label, format!("It becomes the {}.", roles.leader), acts)
-            }
-            _ => self.item(action.slug(), action.label(), action.effect(), acts),
-        };
+    fn on_server(&self, server: ServerId, MenuItem { action, label, effect, .. }: MenuItem) -> Item {
+        let item = self.item(action.slug(), label, effect, vec![Act::OnServer(server, action)]);
         Item { key: keys::server_action_key(action), ..item }
     }
 

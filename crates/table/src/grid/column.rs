@@ -1,8 +1,10 @@
 //! One server in the table.
 
 use replicarium_engine::sim::{ServerId, ZoneId};
-use replicarium_engine::world::{EventKind, ServerStatus, ServerView};
+use replicarium_engine::world::{EventKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
+
+use super::server_menu::ServerMenu;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ServerState {
@@ -39,10 +41,11 @@ pub struct Column {
     pub tier: Option<String>,
     /// Whether a story's step is about this server.
     pub is_highlighted: bool,
+    pub menu: ServerMenu,
 }
 
 impl Column {
-    pub(super) fn new(server: &ServerView, session: &Session) -> Self {
+    pub(super) fn new(server: &ServerView, session: &Session, view: &View) -> Self {
         let state = match server.status {
             ServerStatus::Up => ServerState::Running,
             ServerStatus::Paused => ServerState::Paused,
@@ -62,6 +65,7 @@ impl Column {
             zone: None,
             tier: server.tier.map(|tier| session.settings().tiers.name(tier).to_owned()),
             is_highlighted: false,
+            menu: ServerMenu::new(server, view),
         }
     }
 

@@ -44,7 +44,7 @@ pub(super) fn columns(zones: &[Zone], session: &Session, view: &View) -> Vec<Col
     let has_shared_roles = files.all(|file| file.group == MAIN_GROUP || !file.protocol.has_leader());
     let cut_off = cut_off_nodes(zones, view);
     let column = |server: &ServerView| {
-        let mut column = Column::new(server, session);
+        let mut column = Column::new(server, session, view);
         if column.is_running() && cut_off.contains(&server.id.into()) {
             column.state = ServerState::CutOff;
         }

@@ -10,6 +10,7 @@ pub mod request;
 mod roles;
 pub mod row;
 pub mod server_action;
+pub mod server_menu;
 pub mod service;
 pub mod unreplicated;
 pub mod write_rules;

@@ -39,12 +39,6 @@ pub struct MainButton {
     pub command: Command,
 }
 
-pub struct MenuItem {
-    pub action: ServerAction,
-    /// None if it is not possible now.
-    pub command: Option<Command>,
-}
-
 impl Column {
     pub fn main_button(&self) -> MainButton {
         let action = match self.state {
@@ -53,22 +47,6 @@ impl Column {
             ServerState::Running | ServerState::CutOff => ServerAction::Kill,
         };
         MainButton { label: action.label(), command: action.command(self.id) }
-    }
-
-    pub fn menu(&self) -> [MenuItem; 6] {
-        let is_cut_off = self.state == ServerState::CutOff;
-        let item = |action: ServerAction, is_possible: bool| MenuItem {
-            action,
-            command: is_possible.then(|| action.command(self.id)),
-        };
-        [
-            item(ServerAction::Kill, self.state != ServerState::Killed),
-            item(ServerAction::Crash, self.is_running() || is_cut_off),
-            item(ServerAction::CutOff, self.is_running()),
-            item(ServerAction::RestoreLinks, is_cut_off),
-            item(ServerAction::Promote, self.is_running()),
-            item(ServerAction::Remove, !self.is_leaving),
-        ]
     }
 }
 

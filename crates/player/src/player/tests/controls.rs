@@ -96,8 +96,9 @@ fn dialog_controls(dialog: &Dialog, grid: &Grid, entry: &Entry) -> Vec<Control> 
             controls
         }
         Dialog::Menu(server) => {
-            let menu = grid.column(*server).expect("the server has a column").menu();
-            menu.into_iter().filter_map(|item| Some(give(item.action.label(), item.command?))).collect()
+            let menu = grid.column(*server).expect("the server has a column").menu;
+            let possible = menu.basic_items().filter(|item| item.is_possible);
+            possible.map(|item| give(item.label, item.action.command(*server))).collect()
         }
         Dialog::Sheet(sheet) => sheet.controls(),
         Dialog::Search(_) | Dialog::Report(_) | Dialog::Why(_) => Vec::new(),
