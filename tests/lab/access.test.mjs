@@ -43,7 +43,7 @@ test("axe finds nothing in the lab or in its dialogs for writing and exporting",
     await lab.page.emulateMedia({ colorScheme });
     await lab.assertAccessible();
     await lab.assertFitsWidth();
-    await lab.click("write-open");
+    await lab.click("write");
     await lab.find("file-name");
     await lab.assertAccessible();
   }

@@ -19,7 +19,7 @@ export async function fillFile(lab, name, text) {
 }
 
 export async function write(lab, name, text) {
-  await lab.click("write-open");
+  await lab.click("write");
   await fillFile(lab, name, text);
   await lab.click("file-write");
 }

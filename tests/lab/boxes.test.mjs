@@ -97,7 +97,7 @@ test("nothing overlaps in any dialog or view at any size", () => withLayoutCheck
   await lab.setSpeed("5×");
   await lab.runFor(10_000);
   await pause(lab);
-  for (const dialog of ["new-cluster", "write-open", "partition-open", "command-open", "more help", "share", "runs", "why-draft.txt"]) {
+  for (const dialog of ["new-cluster", "write", "partition-open", "command-open", "more help", "share", "runs", "why-draft.txt"]) {
     await lab.click(...dialog.split(" "));
     await lab.locate("dialog[open]");
     await check(dialog);

@@ -39,7 +39,7 @@ test("the opening, the invariants, the audit and a write", () => withShots(async
   await save("audit");
   await lab.press("Escape");
   // The audit has paused the run.
-  await lab.click("play", "tab-ledger", "write-open");
+  await lab.click("play", "tab-ledger", "write");
   await fillFile(lab, "plan.txt", "Keep three copies.");
   await save("write-dialog");
   await lab.click("file-write");
@@ -122,7 +122,7 @@ test("the tour of the lab, on one sheet", () => withLab(DESKTOP, DEFAULT_LAB, as
   await lab.find("why-steps");
   await take("Why? shows what led to the loss, and finds what would have saved the file.");
   await closeDialog(lab);
-  await lab.click("write-open");
+  await lab.click("write");
   await fillFile(lab, "plan.txt", "Keep three copies.");
   await take("Write a file with W, or drop one onto the page.");
   await lab.click("file-write");

@@ -55,7 +55,7 @@ test("the smallest phone shows the primary, and the clock beside its buttons", (
   await lab.find("copy-S1-draft.txt");
   await assertVisible(lab, "[data-testid=server-S1]");
   const idAtCentre = ({ x, y, width, height }) => document.elementFromPoint(x + width / 2, y + height / 2)?.dataset.testid;
-  assert.equal(await lab.measure(idAtCentre, await boxOf(lab, "[data-testid=write-open]")), "write-open");
+  assert.equal(await lab.measure(idAtCentre, await boxOf(lab, "[data-testid=write]")), "write");
   const middle = ({ top, bottom }) => (top + bottom) / 2;
   const apart = middle(await boxOf(lab, "[data-testid=clock]")) - middle(await boxOf(lab, "[data-testid=play]"));
   assert.ok(Math.abs(apart) < 4, `the clock is off by ${apart} pixels`);

@@ -100,7 +100,7 @@ test("a reload loses nothing of a challenge", async () => {
     await lab.click("hint-more");
     await lab.click("open-lab");
     await lab.setSpeed("1/50×");
-    await lab.click("write-open");
+    await lab.click("write");
     await lab.fill("file-name", "a.txt");
     await lab.fill("file-text", "Only S1 has this.");
     await lab.click("file-write");

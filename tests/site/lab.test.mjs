@@ -32,7 +32,7 @@ test("a dropped file is downloaded byte for byte after the primary died", async 
   const bytes = Uint8Array.from({ length: 300_000 }, (_, index) => Math.imul(index, 2_654_435_761) >>> 24);
   await withLab(DESKTOP, THREE_COPIES, async (lab) => {
     await lab.setSpeed("1×");
-    await lab.click("write-open");
+    await lab.click("write");
     const input = await lab.find("file-input");
     await input.setInputFiles({ name: "data.bin", mimeType: "application/octet-stream", buffer: Buffer.from(bytes) });
     await lab.expect("ledger-row-data.bin", "data-verdict", "safe");

@@ -161,7 +161,7 @@ const PIECES = {
       await shows(page, "copy-S1-order.txt", /Paid/);
       await shows(page, "copy-S5-order.txt", /gone/);
       await click(page, "play");
-      await write(page, "write-open", "after-order.txt");
+      await write(page, "write", "after-order.txt");
       await replaceCaption(page, LAB_CAPTIONS, "Five servers have the order.", "Edited in Orders");
       await listed(page, "replicarium", /^Orders.*after-order\.txt/m);
     },

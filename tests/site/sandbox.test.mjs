@@ -55,7 +55,7 @@ test("without forms and downloads, a student gives an ID, answers, and copies th
 }));
 
 test("without forms and downloads, the lab validates and writes a file", () => inFrame(FEWEST, "index.html", async (frame, page) => {
-  await frame.getByTestId("write-open").click();
+  await frame.getByTestId("write").click();
   await frame.getByTestId("file-name").clear();
   await frame.getByTestId("file-text").fill("My own words");
   await frame.getByTestId("file-write").click();

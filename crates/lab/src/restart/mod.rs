@@ -37,7 +37,7 @@ pub(crate) fn update(act: RestartAct, session: &Session, original_seed: u64, loc
                 out.push(Effect::HidePolicyEditor);
                 out.start_entry(opened.session);
                 out.push(Effect::ShowNewCluster);
-                out.focus("[data-testid=write-open]");
+                out.focus("[data-testid=write]");
             });
         }
         RestartAct::FromFile(scenario) => from_file(&scenario, out),

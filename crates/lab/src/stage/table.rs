@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::handle::Frame;
 use super::popover::Popover;
 use super::target::Target;
-use crate::act::{Act, Dialog, RestartAct};
+use crate::act::{Act, Dialog, Draft, RestartAct};
 use crate::course::locks::Locks;
 use crate::labels::Shared;
 use crate::names;
@@ -58,7 +58,11 @@ pub(crate) fn LabTable(Props { overview, frame, root, selected, locks, act }: &P
         let locks = locks.clone();
         Callback::from(move |command| locks.mark(&command).is_some())
     };
-    let handlers = Handlers { request, backup, follow: act.reform(Act::Follow), is_locked };
+    let open_form = || Act::Open(Dialog::Write(Draft::default()));
+    let write = locks.on(&open_form()).is_none().then(|| act.reform(move |_| open_form()));
+    // An exercise's scenario can't get another backup.
+    let adds_backup = locks.is_empty();
+    let handlers = Handlers { request, backup, write, adds_backup, follow: act.reform(Act::Follow), is_locked };
     let open = selected.map(|server| (*submenu).clone().unwrap_or(Target::Server(server)));
     names::shown(html! {
         <>

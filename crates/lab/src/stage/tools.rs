@@ -4,7 +4,6 @@ use replicarium_engine::replication::Description;
 use replicarium_engine::world::Command;
 use replicarium_stage::layout::{Adjustments, BOXES_LIMIT};
 use replicarium_stage::scene::{Scene, Topology};
-use replicarium_table::backup_task::BackupTask;
 use yew::prelude::*;
 
 use crate::act::{Act, Dialog, Draft, PolicyAct};
@@ -21,8 +20,9 @@ pub(crate) struct Props {
     /// The service to call, if the cluster stores no files.
     #[prop_or_default]
     pub(crate) service: Option<String>,
+    /// The table has its own buttons for files and servers, and needs no legend.
     #[prop_or_default]
-    pub(crate) can_back_up: bool,
+    pub(crate) is_below_table: bool,
     /// The current exercise's locks.
     #[prop_or_default]
     pub(crate) locks: Locks,
@@ -33,7 +33,7 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn Tools(Props { can_heal, service, can_back_up, locks, protocol, topology, act }: &Props) -> Html {
+pub(crate) fn Tools(Props { can_heal, service, is_below_table, locks, protocol, topology, act }: &Props) -> Html {
     let write = locks.marks(&Act::Open(Dialog::Write(Draft::default())));
     let send = |make: fn() -> Act| {
         let act = act.clone();
@@ -44,14 +44,13 @@ pub(crate) fn Tools(Props { can_heal, service, can_back_up, locks, protocol, top
             if let Some(service) = service {
                 <button key="call" title="Call the service (W)" data-testid="call" aria-disabled={locks.mark(&Command::Call { service: service.clone() })} onclick={call(service, act)}>
                     { format!("Call {}", labels::fit(service, 16)) }</button>
-            } else {
-                <button key="write" title="Write a file (W)" data-testid="write-open" aria-disabled={write} onclick={send(|| Act::Open(Dialog::Write(Draft::default())))}>
+            } else if !is_below_table {
+                <button key="write" title="Write a file (W)" data-testid="write" aria-disabled={write} onclick={send(|| Act::Open(Dialog::Write(Draft::default())))}>
                     { "Write a file" }</button>
             }
-            <button key="add" title="Add a server (A)" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
-                { "Add a server" }</button>
-            if *can_back_up {
-                <button key="back-up" data-testid="back-up" onclick={send(|| Act::Backup(BackupTask::BackUp))}>{ "Back up" }</button>
+            if !is_below_table {
+                <button key="add" title="Add a server (A)" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
+                    { "Add a server" }</button>
             }
             <button key="partition" class="instrument" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the rest (P)"
                 onclick={send(|| Act::Open(Dialog::Partition))}>{ "Partition" }</button>
@@ -64,10 +63,12 @@ pub(crate) fn Tools(Props { can_heal, service, can_back_up, locks, protocol, top
                 onclick={send(|| Act::Policy(PolicyAct::Open))}>{ "Settings…" }</button>
             <button key="chaos" class="instrument" data-testid="chaos-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::ToggleChaos))} title="Random faults and client workload (C)"
                 onclick={send(|| Act::Policy(PolicyAct::ToggleChaos))}>{ "Chaos" }</button>
-            <details key="legend" class="legend">
-                <summary>{ "Legend" }</summary>
-                { legend::draw(*protocol, *topology) }
-            </details>
+            if !is_below_table {
+                <details key="legend" class="legend">
+                    <summary>{ "Legend" }</summary>
+                    { legend::draw(*protocol, *topology) }
+                </details>
+            }
         </div>
     })
 }

@@ -37,6 +37,10 @@ pub struct Handlers {
     pub request: Callback<Request>,
     /// The backup's column.
     pub backup: Callback<BackupRequest>,
+    /// *Write a file*, unless no file may be written.
+    pub write: Option<Callback<MouseEvent>>,
+    /// Whether the cluster may get its first backup.
+    pub adds_backup: bool,
     /// The button beside the advice.
     pub follow: Callback<Offered>,
     /// Whether an exercise forbids a command.
@@ -60,6 +64,8 @@ pub fn draw(overview: &Overview, root: &NodeRef, handlers: &Handlers) -> Html {
         backup: Some(&handlers.backup),
         is_locked: Some(&handlers.is_locked),
         services: Some(view::SERVICE_VIEWS),
+        write: handlers.write.as_ref(),
+        adds_backup: handlers.adds_backup,
         adds_website: true,
         redesigns: true,
         ..view::Controls::default()

@@ -54,11 +54,9 @@ impl ClusterView {
     }
 
     pub(crate) fn view_tools(&self, session: &Session, snapshot: &Snapshot, locks: Locks, act: &Callback<Act>) -> Html {
-        // An exercise's scenario can't get another backup.
-        let can_back_up = self.table.is_some() && locks.is_empty();
         html! {
             <Tools key="tools" can_heal={faults::is_anything_to_heal(&snapshot.last_changed)} service={service::in_place_of_files(session, &snapshot.last_changed)}
-                protocol={snapshot.scene.protocol} topology={snapshot.scene.topology} {can_back_up} {locks} act={act.clone()} />
+                protocol={snapshot.scene.protocol} topology={snapshot.scene.topology} is_below_table={self.table.is_some()} {locks} act={act.clone()} />
         }
     }
 }
