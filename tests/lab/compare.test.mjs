@@ -31,6 +31,8 @@ test("comparing ack levels shows the outcomes and the divergence", () => withLab
   await lab.expect("situation-a", "data-mood", "bad");
   assert.match(await lab.text("situation-a"), /v3/);
   assert.match(await lab.text("situation-a"), /the disk of S1 was lost/);
+  const widths = await lab.page.locator(".around span").evaluateAll((all) => all.map((span) => span.offsetWidth));
+  assert.ok(widths.length > 0 && widths.every((width) => width > 200), "no event is in the column of the times");
   await lab.click("at-now");
   await lab.expect("outcome-lost", "data-judgement", "better");
   await lab.assertAccessible();
