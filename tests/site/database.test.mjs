@@ -25,6 +25,11 @@ test("a loss is shown, and its remedy is tried and kept in the address", async (
   await says(page.getByTestId("remedy"), /^The primary's machine is destroyed: no loss/);
   await page.reload();
   assert.equal(await page.getByLabel("synchronous_standby_names").inputValue(), "ANY 1 (*)");
+  await page.getByTestId("system-redis").click();
+  await page.waitForURL(/redis/);
+  await page.reload();
+  await page.getByTestId("system-postgresql").click();
+  assert.equal(await page.getByLabel("synchronous_standby_names").inputValue(), "ANY 1 (*)");
   assert.deepEqual(page.complaints, []);
   await page.context().close();
 });

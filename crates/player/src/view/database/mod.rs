@@ -4,6 +4,7 @@ pub(super) mod address;
 mod answer;
 pub(super) mod back;
 mod changes;
+mod earlier;
 mod form;
 mod paste;
 mod text;
@@ -12,13 +13,14 @@ use std::sync::Arc;
 
 use gloo::events::EventListener;
 use replicarium_session::analysis::{DatabaseError, DatabaseFailure, DatabaseRow, DatabaseSearch};
-use replicarium_systems::{Configuration, Reading, System};
+use replicarium_systems::{Reading, System};
 use wasm_bindgen::JsValue;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use self::back::{history, on_back};
 use self::changes::Before;
+use self::earlier::EarlierReadings;
 use self::paste::Paste;
 use self::text::with_code;
 use super::copy_field::Field;
@@ -67,8 +69,7 @@ pub(super) enum Sheet {
 
 pub(super) struct Database {
     reading: Reading,
-    /// The settings of the other systems, so that a look at one loses nothing.
-    others: Vec<Reading>,
+    earlier: EarlierReadings,
     search: Result<DatabaseSearch, DatabaseError>,
     slice: Option<NextSlice>,
     selected: Option<usize>,
@@ -124,7 +125,7 @@ impl Component for Database {
             search: DatabaseSearch::of_reading(&reading),
             slice: Some(next_slice(ctx)),
             reading,
-            others: Vec::new(),
+            earlier: EarlierReadings::default(),
             selected: None,
             followed: None,
             tried: Vec::new(),
@@ -139,11 +140,8 @@ impl Component for Database {
     fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         match message {
             Message::Slice => return self.work(ctx),
-            Message::Choose(system) => {
-                let known =
-                    self.others.iter().chain([&self.reading]).rfind(|known| known.configuration.system() == system);
-                self.configure(ctx, known.cloned().unwrap_or_else(|| Configuration::new(system).into()));
-            }
+            Message::Choose(system) if system == self.reading.configuration.system() => return false,
+            Message::Choose(system) => self.configure(ctx, self.earlier.get(system)),
             Message::Set((name, value)) => self.change(ctx, [(name, value.as_str())]),
             Message::Try => drop(self.try_remedy(ctx)),
             Message::Undo(index) => {
@@ -269,11 +267,9 @@ impl Database {
         let before = core::mem::replace(&mut self.reading, reading);
         self.tried.clear();
         self.followed = self.selected_row().map(|row| row.failure).or(self.followed);
-        let system = before.configuration.system();
-        if system != self.reading.configuration.system() {
+        if before.configuration.system() != self.reading.configuration.system() {
             self.followed = None;
-            self.others.retain(|other| other.configuration.system() != system);
-            self.others.push(before);
+            self.earlier.keep(before);
         }
         self.search = DatabaseSearch::of_reading(&self.reading);
         self.slice = Some(next_slice(ctx));
