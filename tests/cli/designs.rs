@@ -40,6 +40,13 @@ fn the_limit_on_settings_counts_only_those_that_change() {
 }
 
 #[test]
+fn designs_that_differ_only_in_a_service_are_graded_apart() {
+    let found = designs("two-instances", include_str!("two-instances.toml"));
+    let passing = json!([{ "set": ["services[1].instances = 2"], "solution": true }]);
+    assert_eq!(found, json!({ "allowed": 2, "passing": passing }));
+}
+
+#[test]
 fn the_lint_says_why_designs_cannot_be_listed() {
     for (name, allowed, reason) in [
         ("time", "settings = [\"protocol.handoff_every\", ", "\"protocol.handoff_every\" has too many possible values"),

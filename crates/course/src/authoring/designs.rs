@@ -121,5 +121,5 @@ impl Exercise {
 
 pub(crate) fn is_same(one: &Scenario, other: &Scenario) -> bool {
     (&one.settings, &one.files, &one.plan, &one.chaos) == (&other.settings, &other.files, &other.plan, &other.chaos)
-        && one.backups == other.backups
+        && (&one.backups, &one.services) == (&other.backups, &other.services)
 }
