@@ -56,6 +56,7 @@ fn invalid_input_is_rejected_with_the_correct_form() {
         (read("[protocol]\nacks = \"majority\""), "a majority is 1 for three servers"),
         (read("title = “Mine”"), "line 2: invalid TOML"),
         (read("title = “Mine”"), "the line has curly quotes"),
+        (read("```toml\nseed = 1\n```"), "the line is a Markdown code fence"),
         (read("seed\u{a0}= 1"), "the line has a no-break space"),
     ] {
         let error = wrong.expect_err(said);

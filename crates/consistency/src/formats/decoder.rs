@@ -30,3 +30,23 @@ impl Decoder {
         }
     }
 }
+
+/// Whether every other byte at the start is zero, which is how UTF-16 stores ASCII.
+pub(super) fn is_unmarked_utf16(text: &str) -> bool {
+    matches!(text.as_bytes(), [1..=127, 0, 1..=127, 0, ..] | [0, 1..=127, 0, 1..=127, ..])
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::formats::read;
+
+    #[test]
+    fn utf16_without_its_mark_is_named() {
+        for text in ["{\"client\":\"C1\"}\n", "\n[{:process 0}]", "0 :invoke :write 1\n"] {
+            for order in [u16::to_le_bytes, u16::to_be_bytes] {
+                let bytes: Vec<u8> = text.encode_utf16().flat_map(order).collect();
+                assert!(read(&bytes).is_err_and(|error| error.message.contains("UTF-16")), "{text}");
+            }
+        }
+    }
+}

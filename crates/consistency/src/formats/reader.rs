@@ -1,6 +1,6 @@
 //! Reads a file piece by piece: detects its format and passes the text to that format's parser.
 
-use super::decoder::Decoder;
+use super::decoder::{Decoder, is_unmarked_utf16};
 use super::error::ReadError;
 use super::file::HistoryFile;
 use super::input::{ENTRY_BYTES_LIMIT, Size, Window, no_operations};
@@ -11,6 +11,7 @@ use super::{edn, json};
 
 /// The largest entry and its line end.
 const WINDOW_BYTES: usize = ENTRY_BYTES_LIMIT + 2;
+const UNMARKED_UTF16: &str = "This looks like UTF-16 without a byte order mark. Save the file as UTF-8.";
 
 /// Reads a history from pieces of any size. It keeps only the operations, so a log can be larger than memory.
 ///
@@ -84,6 +85,7 @@ impl Reader {
                 Some(Parser::Log(log)) => log.step(window)?,
                 Some(Parser::Maps(maps)) => maps.step(window)?,
                 Some(Parser::JsonLines(lines)) => lines.step(window)?,
+                None if is_unmarked_utf16(text) => return Err(ReadError::whole(UNMARKED_UTF16)),
                 None => {
                     let blanks = leading_blanks(window)?;
                     self.blanks.add(blanks)?;

@@ -86,7 +86,7 @@ impl<'a> Document<'a> {
         let mut root = line_ends::parse(source).map_err(|error| {
             let place = error.span().map_or(ScenarioPlace::Whole, |span| line(source, span.start));
             let text = if let ScenarioPlace::Line(number) = place { source.lines().nth(number - 1) } else { None };
-            let cause = text.and_then(typography_hint).map_or_default(|cause| format!("; {cause}"));
+            let cause = text.and_then(pasting_hint).map_or_default(|cause| format!("; {cause}"));
             let message = format!("invalid TOML: {}{cause}", one_line(error.message()));
             ScenarioError { file: file.to_owned(), place, field: String::new(), message }
         })?;
@@ -400,9 +400,11 @@ fn entry_of<'t, 'a>(
     table.entry(key).or_insert(made)
 }
 
-/// Word processors put characters into a line that TOML doesn't accept.
-fn typography_hint(line: &str) -> Option<&'static str> {
-    if line.contains(['“', '”', '„', '‘', '’', '‚']) {
+/// Text that is copied from a web page or a word processor may have parts that TOML doesn't accept.
+fn pasting_hint(line: &str) -> Option<&'static str> {
+    if ["```", "~~~"].iter().any(|fence| line.trim_start().starts_with(fence)) {
+        Some("the line is a Markdown code fence; keep only the lines between the two fences")
+    } else if line.contains(['“', '”', '„', '‘', '’', '‚']) {
         Some("the line has curly quotes; TOML needs straight ones (\")")
     } else if line.contains(['\u{a0}', '\u{2007}', '\u{202f}']) {
         Some("the line has a no-break space; replace it with an ordinary space")
