@@ -26,11 +26,21 @@ pub fn free_name(name: &str, view: &View) -> String {
     candidate
 }
 
+/// The name without its control characters, and shortened to the limit.
+pub(crate) fn valid_name(name: &str) -> String {
+    fitted(&name.replace(char::is_control, ""), "")
+}
+
 fn numbered(name: &str, number: usize) -> String {
+    fitted(name, &format!(" ({number})"))
+}
+
+/// Inserts a mark before the extension, and shortens the stem as far as the limit requires.
+fn fitted(name: &str, mark: &str) -> String {
     let dot = || name.rfind('.').filter(|dot| *dot > 0 && name.len() - dot <= SCALED_SUFFIX.len());
     let (stem, extension) =
         name.split_at(name.strip_suffix(SCALED_SUFFIX).map(str::len).or_else(dot).unwrap_or(name.len()));
-    let ending = format!(" ({number}){extension}");
+    let ending = format!("{mark}{extension}");
     let stem: String = stem.chars().take(FILE_NAME_LIMIT - ending.chars().count()).collect();
     stem + &ending
 }

@@ -209,11 +209,12 @@ impl Player {
         }
     }
 
-    fn ask_or_handle(&mut self, message: Message) -> Outcome {
-        if let Message::Run(RunMessage::Uploaded(upload)) = &message
-            && self.would_overwrite(upload)
-        {
-            return Ok(self.ask_to_overwrite(upload.clone()));
+    fn ask_or_handle(&mut self, mut message: Message) -> Outcome {
+        if let Message::Run(RunMessage::Uploaded(upload)) = &mut message {
+            upload.make_name_valid();
+            if self.would_overwrite(upload) {
+                return Ok(self.ask_to_overwrite(upload.clone()));
+            }
         }
         let files = self.discarded_by(&message);
         if files.is_empty() {

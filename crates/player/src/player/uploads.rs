@@ -1,11 +1,24 @@
-//! Asks before a file from the visitor's computer replaces another.
+//! Gives a file from the visitor's computer a valid name, and asks before it replaces another.
+
+use replicarium_stage::words::short_name;
 
 use super::Player;
 use super::dialog::{Dialog, Sheet};
 use super::message::{RunMessage, Upload};
 use super::response::{Outcome, Response};
 use super::story::Story;
-use crate::dropped::{free_name, is_taken};
+use crate::dropped::{free_name, is_taken, valid_name};
+
+impl Upload {
+    pub(super) fn make_name_valid(&mut self) {
+        let name = valid_name(&self.name);
+        if name != self.name {
+            let earlier = self.notice.take().map_or_default(|text| text + " ");
+            self.notice = Some(format!("{earlier}The name of {} was shortened.", short_name(&self.name)));
+            self.name = name;
+        }
+    }
+}
 
 impl Player {
     pub(super) fn would_overwrite(&self, upload: &Upload) -> bool {

@@ -16,6 +16,8 @@ use crate::privacy::disk_files;
 const BYTES_LIMIT: f64 = 1024.0 * 1024.0;
 const PICTURE_BYTES_LIMIT: f64 = 50.0 * BYTES_LIMIT;
 const SCALED_SIDE: f64 = 1_024.0;
+/// Even a picture of noise then stays below the limit.
+const SCALED_QUALITY: f64 = 0.8;
 /// The most files of one drop.
 const FILES_LIMIT: usize = 8;
 
@@ -90,5 +92,6 @@ async fn scaled(file: &File) -> Result<Content, JsValue> {
     context.draw_image_with_image_bitmap_and_dw_and_dh(&bitmap, 0.0, 0.0, width, height)?;
     let options = ImageEncodeOptions::new();
     options.set_type("image/jpeg");
+    options.set_quality(SCALED_QUALITY);
     content(JsFuture::from(canvas.convert_to_blob_with_options(&options)?).await?.unchecked_ref()).await
 }

@@ -297,3 +297,14 @@ fn a_dropped_file_asks_before_it_replaces_another() {
         }
     }
 }
+
+#[test]
+fn a_dropped_file_with_too_long_a_name_gets_a_shorter_one() {
+    let mut visitor = Visitor::guided();
+    let upload = Upload { name: format!("{}.txt", "é".repeat(70)), content: Content::new(b"Dropped"), notice: None };
+    visitor.send(RunMessage::Uploaded(upload.clone()));
+    assert_eq!(written(&visitor), format!("{}.txt", "é".repeat(56)));
+    assert!(visitor.player.notice().unwrap().ends_with(".txt was shortened."));
+    visitor.send(RunMessage::Uploaded(upload));
+    assert!(matches!(visitor.sheet(), Some(Sheet::Overwrite(_))));
+}

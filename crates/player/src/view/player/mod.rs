@@ -259,6 +259,8 @@ fn content(screen: &Screen<'_>, stage: &Stage) -> Html {
 fn upload(ctx: &Context<PlayerView>, files: Vec<File>) -> Result<(), String> {
     let is_exact = ctx.props().run.story(Story::is_erasure_coded) == Some(true);
     pictures::check_drop(&files, is_exact)?;
+    // An earlier refusal doesn't concern these files. One among them must outlast the others' success.
+    ctx.link().send_message(Input::Message(Message::NoticeRead));
     for file in files {
         ctx.link().send_future(async move {
             let upload = if is_exact { pictures::read_exact(file).await } else { pictures::read(file).await };
