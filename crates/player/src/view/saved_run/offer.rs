@@ -73,6 +73,15 @@ fn label(entry: &Entry) -> String {
     format!("{} ({}{})", entry.date(), entry.title, if database::is_undone(entry) { ", undone" } else { "" })
 }
 
+/// Two tabs that continue one cluster save it in the same second, so equal labels get a number.
+fn distinct(labels: &[String]) -> Vec<String> {
+    let numbered = |(index, label): (usize, &String)| {
+        let earlier = labels[..index].iter().filter(|other| *other == label).count();
+        if earlier == 0 { label.clone() } else { format!("{label}, copy {}", earlier + 1) }
+    };
+    labels.iter().enumerate().map(numbered).collect()
+}
+
 impl Component for Offer {
     type Message = Message;
     type Properties = Props;
@@ -202,10 +211,22 @@ impl Offer {
             let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
             Message::Choose(usize::try_from(index).unwrap_or(0))
         });
-        let option = |entry: &Entry| html! { <option selected={entry == chosen}>{ label(entry) }</option> };
+        let labels = distinct(&self.entries.iter().map(label).collect::<Vec<_>>());
+        let option =
+            |(index, label): (usize, String)| html! { <option selected={index == self.chosen}>{ label }</option> };
         // A list that the visitor has used ignores `selected`, so other entries get a new element.
         html! {
-            <select key={self.lists} aria-label="Saved cluster" data-testid="saved-dates" {onchange}>{ for self.entries.iter().map(option) }</select>
+            <select key={self.lists} aria-label="Saved cluster" data-testid="saved-dates" {onchange}>{ for labels.into_iter().enumerate().map(option) }</select>
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn clusters_with_the_same_label_can_be_told_apart() {
+        assert_eq!(distinct(&["a", "b", "a", "a"].map(str::to_owned)), ["a", "b", "a, copy 2", "a, copy 3"]);
     }
 }
