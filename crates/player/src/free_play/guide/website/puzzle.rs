@@ -100,7 +100,7 @@ const EACH_SERVER: Puzzle = Puzzle {
     solved: GuideFact::SurvivesEachKill,
     finding: "Each server was killed in turn",
     has_marks: |verdict| !verdict.row.single_points.is_empty(),
-    first_hint: "Each yellow mark says what the kill of its server would do.",
+    first_hint: "Killing any server with a yellow mark would stop or overload the website.",
     next_move: |service, verdict, situation| situation.remove_mark(service, verdict).map(Advice::from_table),
 };
 
@@ -110,7 +110,7 @@ const EACH_ZONE: Puzzle = Puzzle {
     solved: GuideFact::SurvivesEachZone,
     finding: "Each zone was switched off in turn",
     has_marks: |verdict| verdict.row.critical_zones.as_ref().is_none_or(|zones| !zones.is_empty()),
-    first_hint: "Each yellow mark says what the loss of its zone or server would do.",
+    first_hint: "Losing any zone or server with a yellow mark would stop or overload the website.",
     next_move: spread,
 };
 
