@@ -48,8 +48,28 @@ pub(super) fn chapters<'a>(course: &'a Course, outline: &Outline) -> Vec<Chapter
 }
 
 /// All exercises in the order of the map.
-pub(super) fn entries<'a>(course: &'a Course, outline: &Outline) -> Vec<&'a Entry> {
+fn entries<'a>(course: &'a Course, outline: &Outline) -> Vec<&'a Entry> {
     chapters(course, outline).iter().flat_map(Chapter::entries).collect()
+}
+
+/// What follows an exercise. A sequence keeps its order, and a lesson leads to the next lesson. A challenge leads to the
+/// next exercise on the path that is not done, and after the last one to the first.
+pub(super) fn next<'a>(
+    course: &'a Course,
+    outline: &Outline,
+    id: &str,
+    is_done: impl Fn(&str) -> bool,
+) -> Option<&'a Entry> {
+    let path = entries(course, outline);
+    let place = path.iter().position(|entry| entry.id == id)?;
+    let mut later = path[place + 1..].iter().copied();
+    if course.is_sequence() {
+        later.next()
+    } else if path[place].kind == Kind::Lesson {
+        later.find(|entry| entry.kind == Kind::Lesson)
+    } else {
+        later.chain(path[..place].iter().copied()).find(|entry| !is_done(&entry.id))
+    }
 }
 
 /// The lesson that `[needs]` names, or else the last one that the course lists before the challenge.
@@ -88,6 +108,20 @@ mod tests {
                 assert_eq!(outline.needs(&entry.id), lesson, "{}", entry.id);
             }
         }
+    }
+
+    #[test]
+    fn a_challenge_leads_to_the_next_unfinished_exercise_on_the_path() {
+        let listed = ["one-copy", "survive-any-server", "the-ack", "lose-an-ok", "failover"];
+        let course = Course::new("T", &exercises(&listed));
+        let after = |id, done: &[&str]| {
+            next(&course, &Outline::default(), id, |id| done.contains(&id)).map(|entry| entry.id.as_str())
+        };
+        assert_eq!(after("survive-any-server", &["one-copy"]), Some("the-ack"));
+        assert_eq!(after("survive-any-server", &["one-copy", "the-ack"]), Some("lose-an-ok"));
+        assert_eq!(after("lose-an-ok", &["one-copy", "failover"]), Some("survive-any-server"));
+        assert_eq!(after("lose-an-ok", &listed), None);
+        assert_eq!(after("one-copy", &["the-ack"]), Some("the-ack"), "a lesson leads to the next one");
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replicarium_consistency::picture::{Picture, View};
 use replicarium_course::progress::Draft;
-use replicarium_course::{Attempt, Deciding, Exercise, Kind, Submission};
+use replicarium_course::{Attempt, Deciding, Exercise, Submission};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_player::history::labelled_history;
@@ -67,10 +67,6 @@ impl CourseState {
 
     pub(super) fn run_opened(&mut self, session: Box<Session>, out: &mut Effects) {
         let Some(StartingExercise { opened, last_command }) = self.starting.take() else { return };
-        let id = &opened.exercise.id;
-        if opened.exercise.kind == Kind::Lesson {
-            self.lesson = Some(id.clone());
-        }
         self.grading = None;
         self.deciding = Deciding::default();
         self.opened = Some(opened);

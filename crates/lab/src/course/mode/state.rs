@@ -1,7 +1,7 @@
 //! The state of the course: its map, the student's progress, and which exercise is open.
 
 use replicarium_course::progress::{Draft, Progress};
-use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Kind, Outline, Submission};
+use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Outline, Submission};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 
@@ -48,8 +48,6 @@ pub(super) struct CourseState {
     pub(super) is_in_lab: bool,
     /// The run that the simple view was given, while it shows the exercise.
     pub(super) simple_run: Option<Shared<Session>>,
-    /// The last lesson opened. Its challenge links to the following lesson.
-    pub(super) lesson: Option<String>,
     /// A submission whose exercise is still loading.
     pub(super) submitted: Option<Submission>,
     /// The exercise whose text is loading.
@@ -89,7 +87,6 @@ impl CourseState {
             deciding: Deciding::default(),
             is_in_lab: false,
             simple_run: None,
-            lesson: None,
             submitted: None,
             loading_id: None,
             is_loading_revision: false,
@@ -104,29 +101,10 @@ impl CourseState {
         self.opened.as_ref().map(|opened| &*opened.exercise).or(self.workshop.as_deref())
     }
 
-    /// What comes after the exercise that is open: the next lesson for a student who follows the lessons, else the next
-    /// challenge that isn't solved. In a sequence, it is simply the next exercise.
+    /// What comes after the exercise that is open.
     pub(super) fn next_exercise(&self) -> Option<&Entry> {
-        let map = self.map.as_ref()?;
-        let exercise = self.open_exercise()?;
-        let position = map.entries.iter().position(|entry| entry.id == exercise.id);
-        if let Some(position) = position
-            && map.is_sequence()
-        {
-            return map.entries.get(position + 1);
-        }
-        let lesson = self.lesson.as_ref().and_then(|id| map.lessons().position(|entry| entry.id == *id));
-        if let Some(lesson) = lesson.and_then(|lesson| map.lessons().nth(lesson + 1)) {
-            return Some(lesson);
-        }
-        if !exercise.is_challenge() {
-            return None;
-        }
-        let is_open = |entry: &&Entry| !self.standing(&entry.id).is_done();
-        let is_next = |entry: &&Entry| entry.kind != Kind::Lesson && entry.id != exercise.id && is_open(entry);
-        let path = path::entries(map, &self.outline);
-        let place = path.iter().position(|entry| entry.id == exercise.id)?;
-        path[place..].iter().chain(&path).copied().find(is_next)
+        let is_done = |id: &str| self.standing(id).is_done();
+        path::next(self.map.as_ref()?, &self.outline, &self.open_exercise()?.id, is_done)
     }
 
     /// Whether the student can open an exercise. A course's own site has only those on its map.
