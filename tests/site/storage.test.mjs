@@ -188,6 +188,18 @@ test("once there is progress, the course asks for persistent storage and suggest
   await page.context().close();
 });
 
+test("the map doesn't say that progress is saved while the browser refuses its storage", async () => {
+  const page = await visit("about:blank");
+  await page.addInitScript(() => Object.defineProperty(window, "localStorage", {
+    get() {
+      throw new DOMException("refused", "SecurityError");
+    },
+  }));
+  await page.goto(`${origin}/site/index.html#/course`);
+  await says(page.getByTestId("storage-note"), /^Not being saved/);
+  await page.context().close();
+});
+
 /** Runs in the school's page. scorm-again checks every value but the saved text, whose limit is enforced `where` it says. */
 function installLimit({ saved, limit, where }) {
   const runtime = new window.Scorm12API({});

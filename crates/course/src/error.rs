@@ -37,6 +37,12 @@ pub enum ExerciseError {
         /// The actual and the expected exercise or revision.
         message: String,
     },
+    /// The file is valid TOML, but has something other than a student's progress.
+    #[error("{} is not a progress file", shortened(file))]
+    NotProgress {
+        /// The name of the file.
+        file: String,
+    },
     /// A handler of the submitted code passed the limit of real time. That depends on the computer, so there is no grade.
     #[error(
         "not graded, because a handler passed the limit of real seconds; try again on a less busy computer, or look for a built-in function that works on a very large string or array"

@@ -23,7 +23,7 @@ const SEPARATOR: char = '\u{c}';
 
 #[derive(Deserialize)]
 struct VersionForm {
-    progress: Whole<u32, 1, 2>,
+    progress: Option<Whole<u32, 1, 2>>,
     checksum: Option<String>,
 }
 
@@ -92,8 +92,11 @@ impl StoredProgress {
     fn read_one(file: &str, text: &str) -> Result<Self, ExerciseError> {
         let document = Document::parse(file, text, &[], &[])?;
         let version: VersionForm = document.read()?;
+        let Some(Whole(number)) = version.progress else {
+            return Err(ExerciseError::NotProgress { file: file.to_owned() });
+        };
         checksum::verify(text, version.checksum.as_deref()).map_err(|problem| document.locate(problem))?;
-        let mut stored = if version.progress.0 == 1 {
+        let mut stored = if number == 1 {
             version_1::read(&document)?
         } else {
             let form: ProgressForm = document.read()?;

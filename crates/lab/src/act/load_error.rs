@@ -1,6 +1,7 @@
 //! The error of loading a course or an exercise.
 
 use replicarium_course::ExerciseError;
+use replicarium_engine::text::quoted;
 
 /// Why a course or an exercise can't be opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,6 +30,17 @@ impl LoadError {
         self.map_message(|error| format!("This exercise can't be opened: {error}."))
     }
 
+    /// The sentence for a submission whose exercise failed to open.
+    pub(crate) fn submission_error(self, exercise: &str) -> Self {
+        if !self.is_missing {
+            return self.exercise_error(false);
+        }
+        self.map_message(|_| {
+            let exercise = quoted(exercise);
+            format!("This submission is for {exercise}, which is not in this course. Open its course first.")
+        })
+    }
+
     pub(crate) fn map_message(self, reword: impl FnOnce(&str) -> String) -> Self {
         Self { message: reword(&self.message), ..self }
     }
@@ -55,6 +67,12 @@ impl From<LoadError> for String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_submission_to_another_course_says_what_to_open_first() {
+        let failure = LoadError::missing("week-3.toml").submission_error("week-3");
+        assert!(failure.message.ends_with("\"week-3\", which is not in this course. Open its course first."));
+    }
 
     #[test]
     fn an_omitted_exercise_gets_a_plain_sentence() {

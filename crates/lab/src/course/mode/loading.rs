@@ -118,7 +118,11 @@ impl CourseState {
                 self.begin_exercise(exercise, initial, out);
             }
             Err(failure) => {
-                let failure = failure.exercise_error(is_course_site() && !is_revision);
+                let failure = if submitted.is_some() && !is_revision {
+                    failure.submission_error(id)
+                } else {
+                    failure.exercise_error(is_course_site() && !is_revision)
+                };
                 embedding::emit("replicarium-failed", &failure.message);
                 self.error = Some(failure);
                 self.close_exercise(session, out);

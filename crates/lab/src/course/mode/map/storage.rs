@@ -30,6 +30,8 @@ pub(super) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
 fn storage_note(state: &CourseState) -> &'static str {
     if progress_store::is_held() {
         ""
+    } else if state.progress_store.has_failed() || state.progress_store.is_blocked() || is_storage_refused() {
+        "Not being saved. Save a backup before you close this tab."
     } else if is_in_frame_of_another_origin() {
         "Saved only for this embedded page. Safari erases that when it quits, so save a backup."
     } else if state.progress.has_work() {
@@ -37,6 +39,10 @@ fn storage_note(state: &CourseState) -> &'static str {
     } else {
         "Saved in this browser only."
     }
+}
+
+fn is_storage_refused() -> bool {
+    dom::window().is_some_and(|window| !matches!(window.local_storage(), Ok(Some(_))))
 }
 
 fn is_in_frame_of_another_origin() -> bool {
