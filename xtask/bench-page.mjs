@@ -4,7 +4,7 @@
 import { browser, newPage } from "./browser.mjs";
 import { BLOG, printFirstVisits } from "./first-visits.mjs";
 import { serveWithGzip } from "./gzip-server.mjs";
-import { timeFrames, timeSlowFrames, timeWebsite } from "./table-frames.mjs";
+import { timeDataCentre, timeFrames, timeSlowFrames, timeWebsite } from "./table-frames.mjs";
 
 const VIEWPORT = { width: 1366, height: 768 };
 
@@ -13,11 +13,13 @@ await printFirstVisits(browser, address);
 const frames = await timeFrames(await newPage(VIEWPORT), address);
 const slowFrame = await timeSlowFrames(await newPage(VIEWPORT), address);
 const website = await timeWebsite(await newPage(VIEWPORT), address);
+const dataCentre = await timeDataCentre(await newPage(VIEWPORT), address);
 await browser.close();
 close();
 
 console.log(`figure: front page with 8 servers and 20 files, mean frame = ${frames.toFixed(1)} ms (at most 4)`);
 console.log(`figure: front page with 6 servers and 6 files, 95th percentile of a frame = ${slowFrame.toFixed(1)} ms (at most 16)`);
-console.log(`figure: website with many visitors, 95th percentile of a frame = ${website.frame.toFixed(1)} ms (at most 8)`);
+console.log(`figure: website with many visitors, 95th percentile of a frame = ${website.frame.toFixed(1)} ms (at most 4)`);
+console.log(`figure: the same with a balancer and two zones = ${dataCentre.toFixed(1)} ms (at most 4)`);
 console.log(`figure: website, fresh marks after a press = ${website.marks.toFixed(0)} ms (at most 500)`);
 console.log(`figure: website, reload after ten minutes of play = ${website.reload.toFixed(0)} ms (at most 2000)`);

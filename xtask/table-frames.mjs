@@ -116,11 +116,7 @@ export async function timeWebsite(page, address) {
   await page.getByTestId("more-website").click();
   await page.getByTestId("service-website").click();
   await page.getByRole("button", { name: "Share the load" }).click();
-  await page.getByTestId("more-visitors").click();
-  await page.evaluate(`${TIME_EACH_FRAME}; undefined`);
-  await page.waitForFunction("frameTimes.size >= 600");
-  /** @type {number[]} */
-  const times = await page.evaluate("[...frameTimes.values()]");
+  const frame = await timeManyVisitors(page);
   await page.getByTestId("speed").selectOption("Fast");
   // The stream pauses after two idle minutes, and a press prevents that.
   for (let rounds = 0; Number.parseFloat(await page.getByTestId("timeline").getAttribute("aria-valuetext")) < 60; rounds++) {
@@ -132,5 +128,31 @@ export async function timeWebsite(page, address) {
     await page.reload();
     await page.getByTestId("server-S4").waitFor();
   });
-  return { frame: times.sort((one, other) => one - other)[Math.floor(times.length * 0.95)], marks, reload };
+  return { frame, marks, reload };
+}
+
+/**
+ * The 95th percentile of a frame's milliseconds, with a balancer, two zones and many visitors.
+ *
+ * @param {any} page A page of Playwright.
+ * @param {string} address
+ */
+export async function timeDataCentre(page, address) {
+  await page.goto(`${address}#/data-centre`);
+  await page.getByTestId("guide-skip").click();
+  return timeManyVisitors(page);
+}
+
+/**
+ * Sends many visitors, and returns the 95th percentile of a frame's milliseconds.
+ *
+ * @param {any} page A page of Playwright.
+ */
+async function timeManyVisitors(page) {
+  await page.getByTestId("more-visitors").click();
+  await page.evaluate(`${TIME_EACH_FRAME}; undefined`);
+  await page.waitForFunction("frameTimes.size >= 600");
+  /** @type {number[]} */
+  const times = await page.evaluate("[...frameTimes.values()]");
+  return times.sort((one, other) => one - other)[Math.floor(times.length * 0.95)];
 }

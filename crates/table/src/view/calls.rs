@@ -74,9 +74,11 @@ fn queue_name(service: usize, server: ServerId) -> String {
 /// The calls that wait at one instance of the service in this row.
 pub(super) fn queue(service: usize, server: ServerId) -> Html {
     html! {
-        <svg class="table-queue" viewBox={format!("0 0 {QUEUE_DOTS} 2")} preserveAspectRatio="none" aria-hidden="true">
-            <path data-painted={queue_name(service, server)} vector-effect="non-scaling-stroke" />
-        </svg>
+        <span class="table-queue" aria-hidden="true">
+            <svg viewBox={format!("0 0 {QUEUE_DOTS} 2")} preserveAspectRatio="none">
+                <path data-painted={queue_name(service, server)} vector-effect="non-scaling-stroke" />
+            </svg>
+        </span>
     }
 }
 
