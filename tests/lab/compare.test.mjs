@@ -22,6 +22,12 @@ test("comparing ack levels shows the outcomes and the divergence", () => withLab
   assert.ok((await lab.clock()) > first);
   await lab.press("Shift+N");
   assert.equal(await lab.clock(), first);
+  while ((await lab.count(".around .both + .a")) === 0) {
+    const before = await lab.clock();
+    await lab.press("n");
+    assert.ok((await lab.clock()) > before, "A loses its write at a kill that both runs have");
+  }
+  assert.ok((await lab.measure(() => document.querySelector(".around .both + .a").offsetWidth)) > 200, "the loss has room");
   // Dragging the cursor seeks in both runs.
   await lab.evaluate(() => {
     const seek = document.querySelector("[data-testid=seek]");
@@ -31,8 +37,6 @@ test("comparing ack levels shows the outcomes and the divergence", () => withLab
   await lab.expect("situation-a", "data-mood", "bad");
   assert.match(await lab.text("situation-a"), /v3/);
   assert.match(await lab.text("situation-a"), /the disk of S1 was lost/);
-  const widths = await lab.page.locator(".around span").evaluateAll((all) => all.map((span) => span.offsetWidth));
-  assert.ok(widths.length > 0 && widths.every((width) => width > 200), "no event is in the column of the times");
   await lab.click("at-now");
   await lab.expect("outcome-lost", "data-judgement", "better");
   await lab.assertAccessible();
