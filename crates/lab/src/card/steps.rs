@@ -1,23 +1,12 @@
 //! The steps of a story that has times for all of them, such as a search's find. The text follows the run's clock.
 
 use replicarium_engine::sim::Time;
-use replicarium_player::view::share::{Page, edited_steps};
-use replicarium_scenario::{Scenario, StepMoment, StoryStep};
+use replicarium_player::view::share::{Page, TimedCaption, edited_captions};
+use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use yew::prelude::*;
 
 use crate::act::{Act, PlaybackAct};
-
-/// The steps with their times; none if they have conditions, which only the simple view checks.
-fn timed<'a>(session: &Session, steps: &'a [StoryStep]) -> Option<Vec<(Time, &'a StoryStep)>> {
-    let at = |step: &StoryStep| match step.moment {
-        StepMoment::Time(span) if step.variation.is_none() && step.conditions.is_empty() => {
-            Some(session.start() + span)
-        }
-        _ => None,
-    };
-    steps.iter().map(|step| Some((at(step)?, step))).collect()
-}
 
 fn is_own(scenario: &Scenario) -> bool {
     Scenario::by_slug(scenario.slug()).is_none_or(|built_in| built_in.source != scenario.source)
@@ -25,7 +14,7 @@ fn is_own(scenario: &Scenario) -> bool {
 
 /// The time of the first step, if all steps have times.
 pub(crate) fn first_moment(session: &Session) -> Option<Time> {
-    timed(session, session.steps())?.first().map(|(at, _)| *at)
+    TimedCaption::from_session(session)?.first().map(|first| session.start() + first.at)
 }
 
 /// Whether the run has steps with times, and the user has not acted in it.
@@ -45,21 +34,21 @@ pub(crate) fn draw(session: &Session, act: &Callback<Act>) -> Option<Html> {
     if session.steps().is_empty() {
         return None;
     }
-    let edited = if is_own(session.scenario()) { edited_steps(session) } else { None };
-    let Some(steps) = timed(session, edited.as_deref().unwrap_or(session.steps())) else {
+    let edited = if is_own(session.scenario()) { edited_captions(session) } else { None };
+    let Some(steps) = edited.or_else(|| TimedCaption::from_session(session)) else {
         let preview = preview_button(session.scenario(), act)?;
         return Some(
             html! { <div key="steps" class="steps-bar"><p>{ "This scenario tells a story in steps." }</p>{ preview }</div> },
         );
     };
     let now = session.now();
-    let passed = steps.partition_point(|(at, _)| *at <= now);
-    let current = passed.checked_sub(1).map(|last| steps[last].0);
-    let first = steps.partition_point(|(at, _)| Some(*at) < current);
-    let text: Vec<String> = steps[first..passed].iter().map(|(_, step)| step.text()).collect();
-    let moments = |steps: &[(Time, &StoryStep)]| steps.chunk_by(|one, other| one.0 == other.0).count();
-    let before =
-        first.checked_sub(1).map(|before| steps[before].0).or((now > session.start()).then(|| session.start()));
+    let time = |step: &TimedCaption| session.start() + step.at;
+    let passed = steps.partition_point(|step| time(step) <= now);
+    let current = steps[..passed].last().map(|step| step.at);
+    let first = steps.partition_point(|step| Some(step.at) < current);
+    let text: Vec<&str> = steps[first..passed].iter().map(|step| step.text.as_str()).collect();
+    let moments = |steps: &[TimedCaption]| steps.chunk_by(|one, other| one.at == other.at).count();
+    let before = steps[..first].last().map(time).or((now > session.start()).then(|| session.start()));
     let button = |id: &'static str, label: &'static str, to: Option<Time>| {
         let onclick = to.map(|to| act.reform(move |_| Act::Playback(PlaybackAct::ShowStep(to))));
         html! { <button type="button" data-testid={id} aria-disabled={to.is_none().to_string()} {onclick}>{ label }</button> }
@@ -69,7 +58,7 @@ pub(crate) fn draw(session: &Session, act: &Callback<Act>) -> Option<Html> {
             <p role="status"><b>{ if text.is_empty() { "The first step is still ahead.".to_owned() } else { text.join(" ") } }</b></p>
             { button("step-back", "Back", before) }
             <span>{ format!("Step {} of {}", moments(&steps[..passed]), moments(&steps)) }</span>
-            { button("step-next", "Next", steps.get(passed).map(|(at, _)| *at)) }
+            { button("step-next", "Next", steps.get(passed).map(time)) }
             { preview_button(session.scenario(), act) }
         </div>
     })

@@ -14,6 +14,7 @@ use replicarium_session::Session;
 use replicarium_stage::words::shortened;
 use serde::{Deserialize, Serialize};
 
+use super::captions::{TimedCaption, WrittenStep};
 use super::fingerprint::{self, Fingerprints};
 use super::is_own;
 use super::undone::{UndoneRun, authored_variations};
@@ -264,16 +265,16 @@ impl Draft {
         steps
     }
 
-    /// The steps that belong to a run, as a scenario has them. None if some show an undone run.
-    pub(crate) fn story_steps(&self, run: &Fingerprints) -> Option<Vec<StoryStep>> {
-        let mut text = "version = 2\nuntil = \"1 h\"\n".to_owned();
-        for step in self.usable_steps(run) {
-            if step.undone_run(run).is_some() {
-                return None;
-            }
-            text.push_str(&DraftStep { highlight: Vec::new(), ..step }.to_toml(None));
-        }
-        Some(Scenario::parse("steps.toml", &text).map_or_default(|scenario| scenario.presentation.steps))
+    /// The captions of the steps that have no problem.
+    pub(crate) fn timed_captions(&self, run: &Fingerprints) -> Vec<TimedCaption> {
+        let written = |step: DraftStep| {
+            Some(WrittenStep {
+                at: step.at,
+                text: without_markup(&step.text)?,
+                is_undone: step.undone_run(run).is_some(),
+            })
+        };
+        TimedCaption::from_steps(&Vec::from_iter(self.usable_steps(run).into_iter().filter_map(written)))
     }
 
     /// How many steps describe this run's own actions. None if the draft is another run's: it describes actions, and none
@@ -327,6 +328,11 @@ impl Draft {
 pub(crate) fn escaped(text: &str) -> String {
     // Twice, because the matches in a longer row of stars overlap.
     text.replace("**", "*\\*").replace("**", "*\\*")
+}
+
+fn without_markup(text: &str) -> Option<String> {
+    let source = format!("version = 2\nstep = [{{ time = \"0 s\", text = {} }}]", toml_string(&cleaned(text)));
+    Scenario::parse("step.toml", &source).ok()?.presentation.steps.first().map(StoryStep::text)
 }
 
 /// Pasted text may have invisible direction controls, which a scenario refuses.

@@ -8,7 +8,8 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::Document;
 use replicarium_scenario::{
-    EXPECTATIONS_LIMIT, PLAN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, TRIES_LIMIT, TimedCommand, toml_string,
+    EXPECTATIONS_LIMIT, PLAN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, StagePart, TRIES_LIMIT, TimedCommand,
+    toml_string,
 };
 use replicarium_session::{Fulfilment, Opening, Session};
 use replicarium_table::origin;
@@ -87,6 +88,8 @@ pub(crate) struct Exporter {
     unchecked: usize,
     /// Whether readers see the table, if that is known.
     is_table: Option<bool>,
+    /// The optional parts of the stage that the author sees, and that the scenario doesn't list.
+    added_parts: Vec<StagePart>,
     until: Span,
     phase: Phase,
     opening: Opening,
@@ -122,6 +125,7 @@ impl Exporter {
             unchecked: undone.len(),
             undone,
             is_table: draft.is_table,
+            added_parts: Vec::new(),
             until,
             phase,
             opening,
@@ -133,6 +137,15 @@ impl Exporter {
     /// Sets the view of a demo whose author has chosen none.
     pub(crate) fn with_default_view(self, is_table: bool) -> Self {
         Self { is_table: self.is_table.or(Some(is_table)), ..self }
+    }
+
+    /// Keeps the zones and the coordinator, which the lab's stage always draws, on the stage of a demo.
+    pub(crate) fn with_parts_of_lab(self) -> Self {
+        let scenario = self.run.scenario();
+        let coordinator = (scenario.settings.coordinators > 0).then_some(StagePart::Coordinator);
+        let mut added_parts: Vec<StagePart> = [StagePart::Zones].into_iter().chain(coordinator).collect();
+        added_parts.retain(|part| !scenario.presentation.show.contains(part));
+        Self { added_parts, ..self }
     }
 
     /// Works while `has_time` returns true. Returns the export once it is checked.
@@ -250,7 +263,16 @@ impl Exporter {
         if let Some(line) = zero_coordinators_line(&text) {
             text.replace_range(line, "");
         }
-        text
+        self.with_added_parts(&text).unwrap_or(text)
+    }
+
+    fn with_added_parts(&self, text: &str) -> Option<String> {
+        if self.is_table == Some(true) || self.steps.is_empty() || self.added_parts.is_empty() {
+            return None;
+        }
+        let parts = [&self.run.presentation().show[..], &self.added_parts].concat();
+        // A list of words is the same in JSON and in TOML.
+        with_field(text, "show", &serde_json::to_string(&parts).ok()?)
     }
 }
 
@@ -271,15 +293,21 @@ fn with_view(scenario: &Scenario, is_table: bool) -> Option<Scenario> {
     if !is_own(scenario) {
         return None;
     }
-    let document = Document::parse("", &scenario.source, &[], &[]).ok()?;
-    let mut text = scenario.source.to_string();
-    if let Some(view) = document.root().get("view") {
-        text.replace_range(view.span(), view_value(is_table));
+    let text = with_field(&scenario.source, "view", view_value(is_table))?;
+    Scenario::parse(&scenario.file_name(), &text).ok()
+}
+
+/// A scenario's text with this value for a top-level key.
+fn with_field(source: &str, key: &str, value: &str) -> Option<String> {
+    let document = Document::parse("", source, &[], &[]).ok()?;
+    let mut text = source.to_owned();
+    if let Some(old) = document.root().get(key) {
+        text.replace_range(old.span(), value);
     } else {
         let (version, _) = document.root().get_key_value("version")?;
-        text.insert_str(version.span().start, &format!("view = {}\n", view_value(is_table)));
+        text.insert_str(version.span().start, &format!("{key} = {value}\n"));
     }
-    Scenario::parse(&scenario.file_name(), &text).ok()
+    Some(text)
 }
 
 /// The bytes of the line `coordinators = 0` in a generated scenario, including its line break.

@@ -3,6 +3,7 @@
 //! Before the page offers an exported file, it replays it and compares the two outcomes.
 
 mod authored;
+pub(crate) mod captions;
 pub(crate) mod draft;
 pub(crate) mod export;
 pub(crate) mod fingerprint;

@@ -8,12 +8,14 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::ProtocolKind;
 use replicarium_engine::sim::{Content, ServerId, Span};
-use replicarium_engine::world::{Command, CopyCount, Placement, RandomFault, RandomFaultKind};
-use replicarium_scenario::{PLAN_LIMIT, Scenario, StoryStep};
+use replicarium_engine::world::{Command, CopyCount, FirstCopies, Placement, RandomFault, RandomFaultKind};
+use replicarium_scenario::{PLAN_LIMIT, Scenario, StagePart, StoryStep};
 use replicarium_session::{Fulfilment, Session};
+use replicarium_stage::scene::{Detail, Scene};
 use replicarium_table::{Overview, backup};
 
 use super::claims::runs::Random;
+use crate::demo::captions::TimedCaption;
 use crate::demo::draft::{Draft, StepProblem, escaped};
 use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
@@ -23,7 +25,10 @@ use crate::overview::Narrated as _;
 pub(super) const KILL: Command = Command::Kill { server: ServerId(1) };
 
 pub(super) fn export(session: &Session, draft: &Draft) -> Result<Export, ExportError> {
-    let mut exporter = Exporter::new(session, draft);
+    finish(Exporter::new(session, draft))
+}
+
+fn finish(mut exporter: Exporter) -> Result<Export, ExportError> {
     loop {
         if let Some(export) = exporter.step(|| true)? {
             return Ok(export);
@@ -292,4 +297,46 @@ fn a_demo_shows_the_backup_only_once_its_author_has_made_it() {
     assert!(!has_backup(&demo));
     wait(&mut demo, 200);
     assert!(has_backup(&demo));
+}
+
+#[test]
+fn a_reader_sees_the_stage_of_the_lab_under_every_protocol() {
+    let outline = |session: &Session, detail| {
+        let scene = Scene::new(session, &session.view(), detail, None);
+        let roles: Vec<&str> = scene.cards.iter().map(|card| card.role).collect();
+        let live: Vec<_> = scene.links.into_iter().filter(|link| link.state == "live").collect();
+        format!("{:#?}", (scene.topology, scene.focus, roles, live, scene.zones, scene.coordinators.len(), scene.logs))
+    };
+    for word in ProtocolKind::file_words() {
+        let cluster = "cluster.zones = ['A', 'A', 'A', 'B', 'B', 'B']";
+        let mut session = open(&format!("version = 2\nshow = ['contents']\n{cluster}\nprotocol.name = '{word}'"));
+        let placement = Placement::Adjustable(FirstCopies::EveryServer);
+        let adjustable = Command::Write { file: "a.txt".to_owned(), content: Content::new(b"one"), placement };
+        session.apply(adjustable).or_else(|_| session.apply(write("a.txt", b"one"))).unwrap();
+        wait(&mut session, 2_000);
+        let mut draft = Draft::from_scenario(session.scenario());
+        draft.add(&session, "Look");
+        let exporter = Exporter::new(&session, &draft).with_default_view(false).with_parts_of_lab();
+        let mut read = finish(exporter).unwrap().session;
+        wait(&mut read, 2_000);
+        assert_eq!(outline(&read, Detail::for_story(&read)), outline(&session, Detail::FULL), "{word}");
+        assert!(read.presentation().show.contains(&StagePart::Contents), "{word}");
+    }
+}
+
+#[test]
+fn the_caption_of_an_undone_run_joins_the_next_step() {
+    let mut session = free_play();
+    wait(&mut session, 500);
+    let mut killed = session.clone();
+    killed.apply(KILL).unwrap();
+    wait(&mut killed, 300);
+    let mut draft = Draft::from_scenario(session.scenario());
+    draft.add(&killed, "S1 is **gone**.");
+    assert!(draft.keep_undone(&killed, &session));
+    draft.add(&session, "It is back.");
+    let caption = |text: &str| TimedCaption { at: Span::from_millis(500), text: text.to_owned() };
+    let expected = [caption("Before an undo: S1 is gone."), caption("Now: It is back.")];
+    assert_eq!(draft.timed_captions(&Fingerprints::from_session(&session)), expected);
+    assert_eq!(TimedCaption::from_session(&export(&session, &draft).unwrap().session).unwrap(), expected);
 }

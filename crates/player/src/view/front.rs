@@ -244,7 +244,7 @@ impl Component for Front {
                                 { presenting::handout_button(&open_handout(ctx, false)) }
                             </div>
                         }
-                        if self.example().is_none() && !address::is_route(&self.fragment) {
+                        if self.example().is_none() && !address::is_route(&self.fragment) && share::has_draft() {
                             <button type="button" class="add-caption is-quiet" data-testid="caption-open" onclick={share(Page::Caption)}>{ Page::Caption.title() }</button>
                         }
                         <button type="button" class="share" data-testid="share" onclick={share(Page::Share)}>{ Icon::Share.draw() }{ "Share" }</button>

@@ -33,8 +33,7 @@ impl Focus {
         let scenario = session.scenario();
         let is_sharded = scenario.files.iter().any(|(.., placement)| matches!(placement, Placement::Ring { .. }));
         let first = || session.describe(session.world().files().next()?);
-        let was_empty = scenario.files.is_empty() && scenario.plan.is_empty();
-        let is_adjustable = has_adjustable_files(scenario) || (was_empty && first()?.wanted.is_some());
+        let is_adjustable = has_adjustable_files(scenario) || (scenario.files.is_empty() && first()?.wanted.is_some());
         if is_sharded || !is_adjustable {
             return None;
         }

@@ -13,8 +13,10 @@ use yew::prelude::*;
 use self::consent::{Choice, Consent};
 pub(super) use self::links::site;
 pub use self::props::{Host, Page, Props, RunSnapshot, SharedComparison};
-pub use self::storage::{carry_captions, edited_steps, keep_undone};
+pub(super) use self::storage::has_draft;
+pub use self::storage::{carry_captions, edited_captions, keep_undone};
 use super::copy_field::Field;
+pub use crate::demo::captions::TimedCaption;
 
 /// The content of a dialog.
 pub fn draw(props: Props) -> Html {

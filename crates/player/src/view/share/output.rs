@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::links;
 use super::props::{Host, Page, Props};
 use super::storage::{self, Loaded};
+use crate::demo::draft::Draft;
 use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
 use crate::demo::library::Stored;
@@ -46,6 +47,11 @@ fn next_slice(ctx: &Context<Output>) -> NextSlice {
     NextSlice::new(move || link.send_message(Message::Slice))
 }
 
+fn exporter(props: &Props, draft: &Draft, is_table: Option<bool>) -> Exporter {
+    let exporter = Exporter::new(&props.run.session, draft).with_default_view(is_table == Some(true));
+    if props.host == Host::Lab { exporter.with_parts_of_lab() } else { exporter }
+}
+
 /// The one omission that a reader of the demo would notice.
 fn replaced_contents(story: &Export) -> Html {
     let replaced = story.omissions.iter().filter(|omission| matches!(omission, Omission::Contents(_)));
@@ -65,7 +71,7 @@ impl Component for Output {
         let has_room = replicarium_table::has_room(&session.view());
         let is_table = has_room.then_some(draft.is_table.unwrap_or(ctx.props().run.is_table));
         Self {
-            exporter: Exporter::new(session, &draft).with_default_view(is_table == Some(true)),
+            exporter: exporter(ctx.props(), &draft, is_table),
             next: Some(next_slice(ctx)),
             result: None,
             warning,
@@ -93,7 +99,7 @@ impl Component for Output {
                 own.draft.is_table = self.is_table;
                 self.warning = storage::save(scenario, &mut own);
                 // The view is part of the scenario.
-                self.exporter = Exporter::new(&ctx.props().run.session, &own.draft);
+                self.exporter = exporter(ctx.props(), &own.draft, self.is_table);
                 self.result = None;
                 self.next = Some(next_slice(ctx));
             }

@@ -4,11 +4,12 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use gloo::events::EventListener;
-use replicarium_scenario::{Scenario, StoryStep};
+use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use web_sys::Storage;
 use yew::Callback;
 
+use crate::demo::captions::TimedCaption;
 use crate::demo::fingerprint::Fingerprints;
 use crate::demo::identity::Identity;
 use crate::demo::library::{KEY_PREFIX, Library, Others, Stored, identity_of_key};
@@ -44,13 +45,17 @@ fn library() -> Library {
     library
 }
 
-/// The steps of a run after the edits that the browser has stored; none if there are no edits, or some steps show an
-/// undone run.
+/// Whether the visitor has begun a demo in this browser.
+pub(in crate::view) fn has_draft() -> bool {
+    !library().0.is_empty()
+}
+
+/// The captions of a run after the edits that the browser has stored; none if there are no edits.
 #[must_use]
-pub fn edited_steps(session: &Session) -> Option<Vec<StoryStep>> {
+pub fn edited_captions(session: &Session) -> Option<Vec<TimedCaption>> {
     let (own, _) = library().find(session, &Identity::from_scenario(session.scenario()));
     let run = Fingerprints::from_session(session);
-    own.filter(|own| own.draft.shared_steps(&run).is_some())?.draft.story_steps(&run)
+    own.filter(|own| own.draft.shared_steps(&run).is_some()).map(|own| own.draft.timed_captions(&run))
 }
 
 /// Keeps the captions of what an undo has just taken back, so that the demo shows that undo.
