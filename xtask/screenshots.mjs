@@ -117,7 +117,8 @@ await take("demo", { width: 1100, height: 620 }, async (page) => {
   await page.goto(site);
   /** @param {string} text */
   const caption = async (text) => {
-    await page.getByTestId("caption-open").click();
+    await page.getByTestId("share").click();
+    await page.getByTestId("demo-caption").click();
     await page.getByTestId("caption-text").fill(text);
     await page.keyboard.press("Enter");
     await page.getByTestId("demo-continue").click();

@@ -11,8 +11,13 @@ const site = await serve({ "/": folder(dist) });
 const NO_INLINE_STYLE = `<meta http-equiv="Content-Security-Policy" content="style-src 'self'">`;
 const MARKUP = '</script><img src="x"> is text';
 
-async function caption(page, text) {
-  await page.getByTestId("caption-open").click();
+/** An author begins a demo under Share, and then has a button of its own. */
+const FIRST = ["share", "demo-caption"];
+
+async function caption(page, text, buttons = ["caption-open"]) {
+  for (const id of buttons) {
+    await page.getByTestId(id).click();
+  }
   const draft = await page.getByTestId("caption-text").inputValue();
   await page.getByTestId("caption-text").fill(text);
   await page.keyboard.press("Enter");
@@ -51,7 +56,9 @@ async function close(page) {
 
 test("captions survive a reload, and become a story in the preview, the link and the HTML", async () => {
   const page = await visit(site.origin);
-  await caption(page, MARKUP);
+  await page.getByTestId("server-S1").waitFor();
+  assert.equal(await page.getByTestId("caption-open").count(), 0);
+  await caption(page, MARKUP, FIRST);
   await page.getByTestId("button-S1").click();
   assert.match(await caption(page, "A first try"), /draft\.txt/);
   await caption(page, "One too many");
@@ -121,7 +128,7 @@ async function assertHandoutHas(page, captions) {
 test("a demo shows an undo in its link, its file and its handout, and the lab adds another", async () => {
   const page = await visit(site.origin);
   await page.getByTestId("button-S1").click();
-  await caption(page, "Lost");
+  await caption(page, "Lost", FIRST);
   await page.getByTestId("undo").click();
   await caption(page, "Back again");
   await page.reload();
@@ -138,6 +145,7 @@ test("a demo shows an undo in its link, its file and its handout, and the lab ad
 
   await page.goto(`${site.origin}/?lab`);
   await page.getByTestId("scenario-file").setInputFiles(file);
+  await says(page.getByTestId("lab-steps"), /Before an undo: Lost Now: Back again/);
   await page.getByTestId("story-preview").click();
   await assertShowsUndo(page.frameLocator("[data-testid=demo-frame]"));
   await page.getByTestId("demo-edit").click();

@@ -65,7 +65,8 @@ test("a demo fills a projector, follows a remote, and saves and prints its steps
 test("Share offers the author a picture of each step", async (context) => {
   const page = await visit(origin, { width: 1366, height: 650 });
   context.after(() => page.context().close());
-  await page.getByTestId("caption-open").click();
+  await page.getByTestId("share").click();
+  await page.getByTestId("demo-caption").click();
   await page.getByTestId("caption-text").fill("Only S1 has the draft.");
   await page.keyboard.press("Enter");
   await page.getByTestId("demo-share").click();

@@ -6,6 +6,7 @@ use gloo::events::EventListener;
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::Span;
 use replicarium_scenario::{STEPS_LIMIT, TITLE_LIMIT_CHARACTERS};
+use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
@@ -161,7 +162,8 @@ impl Component for Editor {
         // The dialog opens after its content has been rendered, and moves the focus itself.
         wasm_bindgen_futures::spawn_local(async move {
             control.cast::<HtmlElement>().and_then(|control| control.focus().ok());
-            if selects_draft && let Some(field) = control.cast::<HtmlTextAreaElement>() {
+            // By now, the main control may be a button.
+            if selects_draft && let Some(Ok(field)) = control.get().map(JsCast::dyn_into::<HtmlTextAreaElement>) {
                 field.select();
             }
         });
@@ -198,7 +200,10 @@ fn typed(event: &InputEvent) -> String {
 }
 
 fn rounded(at: Span) -> String {
-    shown(Span::from_millis(at.as_micros() / 1_000))
+    match at.as_micros() / 1_000 {
+        0 => "0 s".to_owned(),
+        millis => shown(Span::from_millis(millis)),
+    }
 }
 
 impl Editor {
