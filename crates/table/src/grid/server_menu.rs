@@ -33,14 +33,14 @@ pub struct MenuItem {
 
 impl ServerMenu {
     pub fn new(server: &ServerView, view: &View) -> Self {
-        let roles = view.policy.description().roles();
+        let protocol = view.policy.description();
         let leads_all = server.role == Role::Primary && server.groups.iter().all(|own| own.role == Role::Primary);
         Self {
             status: server.status,
             links: Links::of(server.id.into(), view),
-            can_lead: roles.is_some() && !leads_all,
+            can_lead: protocol.has_leader() && !leads_all,
             has_files: !is_service(view),
-            roles,
+            roles: protocol.roles(),
         }
     }
 
