@@ -57,6 +57,7 @@ pub const STYLES: &str = concat!(
     include_str!("services.css"),
     include_str!("phone.css"),
     include_str!("zones.css"),
+    include_str!("crowded.css"),
     include_str!("menu.css"),
 );
 

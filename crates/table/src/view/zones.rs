@@ -92,6 +92,10 @@ fn menu(table: &Table, zone: &Zone, controls: Controls<'_>, request: &Callback<R
                 data-testid={format!("{test_id}-{}", letter(zone.id))} {onclick}>{ item_text(label, effect) }</button>
         }
     };
+    // A low and narrow floor has no room for its own switch.
+    let switch = zone.switch();
+    let effect = if zone.has_power { "Its servers stop, and keep their disks." } else { "Its servers start again." };
+    let power = item("switch", switch.label, effect, switch.command);
     let links = if zone.is_cut_off {
         item("cut-off", ServerAction::RestoreLinks.label(), ServerAction::RestoreLinks.effect(), zone.cut_off())
     } else {
@@ -102,7 +106,7 @@ fn menu(table: &Table, zone: &Zone, controls: Controls<'_>, request: &Callback<R
     html! {
         <div key={zone.id.0} id={id.clone()} class="table-popover panel-dialog" popover="auto" role="dialog" aria-label={name.clone()}>
             <h2 dir="auto" translate="no">{ name.clone() }</h2>
-            <div class="menu-items">{ links }{ item("add-to", "Add a server", "It joins this zone.", zone.new_server()) }</div>
+            <div class="menu-items">{ power }{ links }{ item("add-to", "Add a server", "It joins this zone.", zone.new_server()) }</div>
             if controls.redesigns { { name_form::draw(&name, rename) } }
             <button type="button" popovertarget={id.clone()} popovertargetaction="hide">{ "Close" }</button>
         </div>
