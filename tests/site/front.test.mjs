@@ -225,6 +225,9 @@ test("a file that is too big is refused with the limit", async () => {
   await says(page.getByTestId("notice"), /^<b>.zip .*4 Mi?B/);
   await chooseFile(page, { name: "cat.png", mimeType: "image/png", buffer: Buffer.alloc(2 << 20) });
   await says(page.getByTestId("notice"), /^cat.png is damaged, or in a format/);
+  await chooseFile(page, { name: "a.txt", mimeType: "text/plain", buffer: Buffer.from("Hello") });
+  await page.getByTestId("tally-a.txt").waitFor();
+  assert.equal(await page.getByTestId("notice").count(), 0);
   await close(page);
 });
 

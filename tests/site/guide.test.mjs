@@ -11,6 +11,7 @@ const site = await serve({ "/": folder(dist) });
 const LAPTOP = { width: 1280, height: 600 };
 const FRAME = { width: 700, height: 450 };
 const PHONE = { width: 390, height: 664 };
+const LANDSCAPE = { width: 740, height: 340 };
 
 async function type(page, id) {
   const isInGrid = await page.getByTestId(id).evaluate((button) => button.closest("[role=grid]") !== null);
@@ -96,6 +97,25 @@ test("five files fit into a laptop's window, and three into a phone's", async ()
   }
 });
 
+test("each guide shows its question and its whole table on a phone, also in landscape", async () => {
+  for (const fragment of ["", "#/website", "#/data-centre"]) {
+    const page = await visit(`${site.origin}/${fragment}`, { ...PHONE, hasTouch: true });
+    await page.locator("#placeholder").waitFor({ state: "detached" });
+    if (fragment === "#/data-centre") {
+      await page.getByTestId("guide-step").click();
+      await page.locator(".guide-steps").getByRole("button", { name: /Who decides/ }).click();
+      await page.getByTestId("part-coordinator").waitFor();
+    }
+    for (const size of [PHONE, LANDSCAPE]) {
+      await page.setViewportSize(size);
+      assert.deepEqual(await misplaced(page.locator("#front")), []);
+      const hiddenPixels = await page.locator("html, #front .player, #front .table").evaluateAll((boxes) => boxes.map((box) => box.scrollHeight - box.clientHeight));
+      assert.deepEqual(hiddenPixels, [0, 0, 0], `${fragment} at ${size.width}×${size.height}`);
+    }
+    await close(page);
+  }
+});
+
 test("the second click of a double click reaches no other control", async () => {
   const page = await open(LAPTOP);
   await page.getByTestId("button-S1").dblclick({ delay: 30 });
@@ -119,6 +139,9 @@ test("a crowded phone shows whole lines, every menu, and separate labels", async
   }).map((text) => text.textContent);
   await write(page, "a.txt", "Shopping list for the long weekend");
   await write(page, "b.txt", "Remember to call the plumber");
+  const client = await page.locator("#front .table-client").boundingBox();
+  const wireTop = await page.locator("#front .table-lanes rect").evaluateAll((wires) => Math.min(...wires.map((wire) => wire.getBoundingClientRect().top)));
+  assert.ok(wireTop > client.y && wireTop < client.y + client.height, "the client's wire starts at the client");
   for (let servers = 4; servers <= 8; servers++) {
     await tap(page, "add");
     assert.ok(await page.getByTestId(`menu-S${servers}`).locator(".icon").isVisible());
