@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use js_sys::Reflect;
 use replicarium_engine::sim::{FileId, MessageId, NodeId, Time};
 use replicarium_engine::world::{MessageKind, MessageView, Traffic};
 use wasm_bindgen::JsCast;
@@ -164,13 +165,22 @@ impl Painter {
     }
 }
 
+/// A canvas on the GPU turns the stage into layers, which `WebKit` paints at their own size and then enlarges. A dense
+/// screen hides that blur, and has too many pixels for a canvas on the CPU.
+fn blurs_layers(window: &web_sys::Window) -> bool {
+    let vendor = Reflect::get(&window.navigator(), &"vendor".into()).ok().and_then(|vendor| vendor.as_string());
+    vendor.is_some_and(|vendor| vendor.starts_with("Apple")) && window.device_pixel_ratio() < 2.0
+}
+
 impl Target {
     fn from_canvas(canvas: &HtmlCanvasElement) -> Option<Self> {
         let window = web_sys::window()?;
         let motion = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
+        let options = js_sys::Object::new();
+        Reflect::set(&options, &"willReadFrequently".into(), &blurs_layers(&window).into()).ok()?;
         Some(Self {
             canvas: canvas.clone(),
-            context: canvas.get_context("2d").ok()??.dyn_into().ok()?,
+            context: canvas.get_context_with_context_options("2d", &options).ok()??.dyn_into().ok()?,
             pixel_ratio: window.device_pixel_ratio().clamp(1.0, 3.0),
             palette: Palette::read(canvas)?,
             reduced_motion: motion.is_some_and(|query| query.matches()),

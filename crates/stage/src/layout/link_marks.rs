@@ -1,7 +1,7 @@
 //! The places of the crosses and words on faulty links.
 
 use super::Layout;
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Point, Rect, Route};
 use crate::scene::{Link, Scene};
 use crate::words::{BOLD, safe_width};
 
@@ -50,11 +50,23 @@ impl Layout {
                 let rect = mark.rect();
                 rect.kept_in(&self.bounds) == rect && !taken.iter().any(|other| other.overlaps(&rect))
             };
-            let mut candidates = [word, ""].into_iter().flat_map(|word| shares.map(|share| mark(word, share)));
-            let chosen = candidates.find(is_free).unwrap_or_else(|| mark("", shares[0]));
+            let candidates = [word, ""].into_iter().flat_map(|word| shares.map(|share| mark(word, share)));
+            let best = candidates.filter(is_free).min_by_key(|mark| (mark.word != word, self.links_under(mark, scene)));
+            let chosen = best.unwrap_or_else(|| mark("", shares[0]));
             taken.push(chosen.rect());
             marks.push(chosen);
         }
         marks
+    }
+
+    /// How many other links a mark would seem to cut too.
+    fn links_under(&self, mark: &LinkMark<'_>, scene: &Scene) -> usize {
+        let cross = Rect { x: mark.at.x, y: mark.at.y, width: 0.0, height: 0.0 }.grown(CROSS_RADIUS + 2.0);
+        let is_under = |route: &Route| {
+            let mut pieces = route.samples().zip(route.samples().skip(1));
+            pieces.any(|((_, from), (_, to))| cross.is_crossed_by(from, to))
+        };
+        let others = scene.links.iter().filter(|link| *link != mark.link && link.state != "walled");
+        others.filter_map(|link| self.route(link.from, link.to)).filter(is_under).count()
     }
 }
