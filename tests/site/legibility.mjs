@@ -1,13 +1,14 @@
-// Finds the texts of a stage that a reader can't read, as the browser has drawn them.
+// Finds the texts of a story that a reader can't read, as the browser has drawn them.
 
-/** Runs in the page, on a stage. Returns a sentence for each fault. */
-export function illegible(stage) {
-  const OPAQUE = ".server, .server-button, .round .copy, .note, .client, .coordinator, .told, .annotation, .wait > *, .stage-panel, .raft-logs, .zone-name > span, .rim > span";
-  // A file's name or content can have any length, so it may end in an ellipsis.
-  const ANY_LENGTH = ".copy .name, .copy .text, .copy .below, .copy small span, .log-entry bdi, .told > b";
-  const all = (selector) => [...stage.querySelectorAll(selector)];
+/** Runs in the page, on a story's caption, picture and buttons. Returns a sentence for each fault. */
+export function illegible(story) {
+  const OPAQUE = ".server, .server-button, .round .copy, .note, .client, .coordinator, .told, .annotation, .wait > *, .stage-panel, .raft-logs, .zone-name > span, .rim > span, .rerun, .server > .countdown";
+  // No card has room for a file's text of any length, or for the whole names of copies that share a row.
+  const LONGEST_VALUE = 40;
+  const mayBeShortened = (element) => element.matches(".minis .name") || (element.closest(".copy") && element.textContent.length > LONGEST_VALUE);
+  const all = (selector) => [...story.querySelectorAll(selector)];
   const name = (element) => element.dataset.testid ?? element.classList[0] ?? element.parentElement.classList[0];
-  const ancestors = (element) => (element === stage ? [stage] : [element, ...ancestors(element.parentElement)]);
+  const ancestors = (element) => (element === story ? [story] : [element, ...ancestors(element.parentElement)]);
   const shrunk = ({ left, right, top, bottom }, x, y = x) => ({ left: left + x, right: right - x, top: top + y, bottom: bottom - y });
   const meet = (one, two) => one.left < two.right && two.left < one.right && one.top < two.bottom && two.top < one.bottom;
 
@@ -36,7 +37,7 @@ export function illegible(stage) {
     for (const ancestor of ancestors(parent).filter((one) => getComputedStyle(one).overflowX !== "visible")) {
       const clip = ancestor.getBoundingClientRect();
       const isTooWide = box.left < clip.left || box.right > clip.right;
-      if ((isTooWide && (ancestor === stage || !parent.closest(ANY_LENGTH) || parent.matches("i"))) || box.top < clip.top - 1 || box.bottom > clip.bottom + 1) {
+      if ((isTooWide && !(mayBeShortened(parent) && ancestor.closest(".server"))) || box.top < clip.top - 1 || box.bottom > clip.bottom + 1) {
         report(`is cut off by ${name(ancestor)}`);
       }
       box.left = Math.max(box.left, clip.left);
@@ -48,11 +49,11 @@ export function illegible(stage) {
   const faults = new Set();
   const opaque = all(OPAQUE);
   const walls = all(".wall-rim").flatMap(pointsOf);
-  const texts = document.createTreeWalker(stage, NodeFilter.SHOW_TEXT);
+  const texts = document.createTreeWalker(story, NodeFilter.SHOW_TEXT);
   while (texts.nextNode()) {
     const { parentElement: parent, textContent: text } = texts.currentNode;
     const isForScreenReaders = ancestors(parent).some((one) => getComputedStyle(one).clipPath === "inset(50%)");
-    if (!text.trim() || isForScreenReaders || parent.closest(".rebuilt")) {
+    if (!text.trim() || isForScreenReaders || getComputedStyle(parent).visibility === "hidden" || parent.closest(".rebuilt")) {
       continue;
     }
     const report = (fault) => faults.add(`“${text}” ${fault}`);
@@ -77,6 +78,15 @@ export function illegible(stage) {
     const others = opaque.filter((other) => other !== note && !target?.contains(other));
     for (const other of others.filter((one) => points.some((point) => touches(one, point)))) {
       faults.add(`the line from the note on ${owner} passes behind ${name(other)}`);
+    }
+  }
+  for (const callout of all(".annotation, .told").filter((one) => walls.some((point) => touches(one, point)))) {
+    faults.add(`${name(callout)} covers a wall`);
+  }
+  for (const strip of all(".request-strip:has(.is-good, .is-bad)")) {
+    const labels = [...strip.querySelectorAll("text, tspan, small > span")].filter((label) => label.getBoundingClientRect().width > 0);
+    if (!labels.some((label) => [...label.childNodes].some((node) => /\d m?s\b/.test(node.nodeValue ?? "")))) {
+      faults.add(`the bars of ${name(strip)} have no numbers`);
     }
   }
   return [...faults];

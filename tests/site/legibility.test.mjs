@@ -1,4 +1,4 @@
-// No text of a story's picture is covered or cut off.
+// No text of a story is covered or cut off.
 
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
@@ -18,7 +18,7 @@ async function faultsAt(page, step) {
   await page.locator(`[data-testid=story][data-step="${step}"][data-moving=false]`).waitFor();
   await page.getByTestId(/^server-/).first().waitFor();
   await page.evaluate(() => globalThis.probe.settled());
-  return page.getByTestId("stage").evaluate(illegible);
+  return page.locator(".player").evaluate(illegible);
 }
 
 async function assertLegible(slugs, width, height) {

@@ -1,7 +1,7 @@
 //! The places of the annotations.
 
 use super::callout::{around, covered};
-use super::{Layout, Node, number};
+use super::{Label, Layout, Node, number};
 use crate::geometry::{Point, Rect, cross};
 use crate::scene::{Annotation, Scene};
 use crate::words::{safe_width, wrapped_lines};
@@ -10,6 +10,8 @@ use crate::words::{safe_width, wrapped_lines};
 const DISTANCES: [f64; 7] = [4.0, 12.0, 24.0, 40.0, 56.0, 76.0, 100.0];
 /// An annotation with a longer line no longer looks as if it belongs to its node.
 const POINTER_LIMIT: f64 = 130.0;
+/// A place that leaves a wall little room is the last choice.
+const BLOCKING_COST: f64 = 1_000.0;
 /// The sizes must match `quorums.css`.
 const TYPE_SIZE: f64 = 12.0;
 const LINE_HEIGHT: f64 = 14.0;
@@ -24,6 +26,10 @@ pub(crate) struct PlacedAnnotation<'a> {
 }
 
 impl PlacedAnnotation<'_> {
+    pub(crate) fn label(&self) -> Label {
+        Label { node: self.annotation.node, rect: self.rect }
+    }
+
     /// The start of its line.
     pub(crate) fn anchor(&self) -> Point {
         let target = Rect { x: self.target.x, y: self.target.y, width: 0.0, height: 0.0 };
@@ -42,6 +48,7 @@ impl Layout {
         &self,
         scene: &'a Scene,
         reserved: &[Rect],
+        results: &[Label],
         walls: &[Vec<Point>],
     ) -> Vec<PlacedAnnotation<'a>> {
         let mut placed: Vec<PlacedAnnotation<'a>> = Vec::new();
@@ -58,6 +65,8 @@ impl Layout {
         for annotation in &scene.annotations {
             let Some(node) = self.node(annotation.node) else { continue };
             let foreign = self.all_but(node, scene);
+            let earlier: Vec<Label> =
+                results.iter().copied().chain(placed.iter().map(PlacedAnnotation::label)).collect();
             let mut best = None;
             let mut least = f64::MAX;
             for rect in self.places_near(node, &annotation.text) {
@@ -70,12 +79,14 @@ impl Layout {
                 if is_unusable {
                     continue;
                 }
-                let cost = length + self.penalty(&candidate, walls, &points);
+                let blocking = if self.blocks_wall(candidate.label(), scene, &earlier) { BLOCKING_COST } else { 0.0 };
+                let cost = length + blocking + self.penalty(&candidate, walls, &points);
                 if cost < least {
                     least = cost;
                     best = Some(candidate);
                 }
             }
+            best.take_if(|one| least >= BLOCKING_COST && self.hides_wall(one.label(), scene, &earlier));
             labels.extend(best.map(|one| one.rect));
             placed.extend(best);
         }

@@ -2,21 +2,21 @@
 
 use replicarium_engine::sim::{ClientId, NodeId};
 
-use super::{Layout, number};
+use super::{Label, Layout, number};
 use crate::geometry::{Point, Rect, gap};
 use crate::scene::{Outcome, Scene};
 use crate::words::{BOLD, safe_width, text_width, wrapped_lines};
 
 const GAP: f64 = 7.0;
 /// Where nothing else fits, the texts are wrapped or cut to these widths.
-const NARROW: [f64; 3] = [112.0, 88.0, 74.0];
+const NARROW: [f64; 4] = [144.0, 112.0, 88.0, 74.0];
 /// The distances from its client that are tried for a narrow result.
 const DISTANCES: [f64; 7] = [0.0, 12.0, 24.0, 40.0, 60.0, 90.0, 130.0];
 /// Further from its client, a result could be taken for another client's.
 const SHARED_STAGE_DISTANCE: f64 = 40.0;
 const LINE_HEIGHT: f64 = 14.0;
 /// How far a note stands above its card.
-const NOTE_OVERHANG: f64 = 5.0;
+const NOTE_OVERHANG: f64 = 6.0;
 
 /// A client's result in its place.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -29,6 +29,12 @@ pub struct Callout {
     pub(crate) subject: Subject,
     /// Whether it names the server that has answered.
     pub(crate) has_source: bool,
+}
+
+impl Callout {
+    pub(crate) fn label(&self) -> Label {
+        Label { node: NodeId::Client(self.client), rect: self.rect }
+    }
 }
 
 /// How a result shows the value that was written or read. Its status is always whole, because "write ok, but lost"
@@ -68,32 +74,45 @@ impl Layout {
                     .clone()
                     .all(|other| distance <= SHARED_STAGE_DISTANCE && distance <= gap(*rect, other.rect) + 1.0)
             };
-            let place = |size: (f64, f64), distance: f64| {
-                let places = around(node.rect.grown(distance), size).map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
-                let free =
-                    places.into_iter().filter(|rect| !taken.iter().any(|other| other.overlaps(&rect.grown(2.0))));
-                free.filter(is_own).min_by_key(|rect| covered(rect, walls, &points))
-            };
-            let whole = |is_large: bool, has_source: bool| {
-                let rect = place(size(outcome, is_large, has_source), 0.0)?;
-                Some(Callout { client, rect, is_large, subject: Subject::OneLine, has_source })
-            };
-            let narrow = |distance: f64| {
-                [Subject::Wrapped, Subject::OneLine, Subject::Omitted].into_iter().find_map(|subject| {
-                    let rect =
-                        NARROW.into_iter().find_map(|widest| place(narrow_size(outcome, subject, widest), distance))?;
-                    Some(Callout { client, rect, is_large: false, subject, has_source: false })
+            let labels: Vec<Label> = callouts.iter().map(Callout::label).collect();
+            let is_free = |rect: &Rect| is_own(rect) && !taken.iter().any(|other| other.overlaps(&rect.grown(2.0)));
+            let leaves_wall = |rect: &Rect| !self.blocks_wall(Label { node: node.id, rect: *rect }, scene, &labels);
+            let best = |is_usable: &dyn Fn(&Rect) -> bool| {
+                self.callout(client, outcome, &|size, distance| {
+                    let places =
+                        around(node.rect.grown(distance), size).map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
+                    places.into_iter().filter(is_usable).min_by_key(|rect| covered(rect, walls, &points))
                 })
             };
-            let callout = whole(self.is_roomy(), true).or_else(|| whole(false, true)).or_else(|| whole(false, false));
-            if let Some(callout) = callout.or_else(|| DISTANCES.into_iter().find_map(narrow)) {
+            let beside_wall = best(&|rect| is_free(rect) && leaves_wall(rect));
+            if let Some(callout) =
+                beside_wall.filter(|callout| callout.subject != Subject::Omitted).or_else(|| best(&is_free))
+            {
                 taken.push(callout.rect);
                 callouts.push(callout);
             }
         }
         callouts
     }
+
+    /// The fullest form of a result for which `place` finds a box, given a size and a distance from the client.
+    fn callout(&self, client: ClientId, outcome: &Outcome, place: &Place<'_>) -> Option<Callout> {
+        let whole = |is_large: bool, has_source: bool| {
+            let rect = place(size(outcome, is_large, has_source), 0.0)?;
+            Some(Callout { client, rect, is_large, subject: Subject::OneLine, has_source })
+        };
+        let narrow = |subject: Subject| {
+            let at =
+                |distance| NARROW.into_iter().find_map(|widest| place(narrow_size(outcome, subject, widest), distance));
+            let rect = DISTANCES.into_iter().find_map(at)?;
+            Some(Callout { client, rect, is_large: false, subject, has_source: false })
+        };
+        let callout = whole(self.is_roomy(), true).or_else(|| whole(false, true)).or_else(|| whole(false, false));
+        callout.or_else(|| [Subject::Wrapped, Subject::OneLine, Subject::Omitted].into_iter().find_map(narrow))
+    }
 }
+
+type Place<'a> = dyn Fn((f64, f64), f64) -> Option<Rect> + 'a;
 
 /// Whether a box covers a wall, and how many of the links' points.
 pub(super) fn covered(rect: &Rect, walls: &[Vec<Point>], points: &[Point]) -> (bool, usize) {

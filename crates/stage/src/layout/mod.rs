@@ -41,6 +41,7 @@ pub(crate) use self::obstacles::Edge;
 pub(crate) use self::queues::QueuePlace;
 pub(crate) use self::ring::{Side, WIDE_LOGS, log_text_height};
 pub(crate) use self::waiting::WaitingPlace;
+pub(crate) use self::wall::Label;
 pub use self::zones::Area;
 pub use crate::geometry::number;
 use crate::geometry::{Point, Rect, Route};

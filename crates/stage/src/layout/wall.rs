@@ -7,6 +7,18 @@ use crate::geometry::{Point, Rect};
 use crate::scene::Scene;
 use crate::scene::partition::Partition;
 
+/// The room that a wall needs between its two sides.
+const PASSAGE: f64 = 13.0;
+/// Half of the width of a wall, as it is drawn.
+const HALF_WIDTH: f64 = 4.0;
+
+/// A result or an annotation, which belongs on its node's side of a wall.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Label {
+    pub(crate) node: NodeId,
+    pub(crate) rect: Rect,
+}
+
 impl Layout {
     /// The polylines of all walls.
     #[must_use]
@@ -18,19 +30,54 @@ impl Layout {
     /// has no room for any.
     #[must_use]
     pub fn wall(&self, partition: &Partition) -> Vec<Vec<Point>> {
-        let rects = |nodes: &[NodeId]| -> Vec<Rect> {
-            let own = self.nodes.iter().filter(|node| nodes.contains(&node.id)).map(|node| node.rect);
-            let is_own = |name: &Rect| self.server_beside(name).is_some_and(|server| nodes.contains(&server));
-            own.chain(self.areas.iter().map(|area| area.name).filter(is_own)).collect()
-        };
-        let behind = rects(&partition.side);
-        let before = rects(&partition.others);
+        self.wall_between(partition, &[])
+    }
+
+    /// A wall that goes around these labels, if one of them is in its usual way.
+    pub(crate) fn wall_around(&self, partition: &Partition, labels: &[Label]) -> Vec<Vec<Point>> {
+        let usual = self.wall(partition);
+        let is_hidden =
+            |two: &[Point]| labels.iter().any(|label| label.rect.grown(HALF_WIDTH).is_crossed_by(two[0], two[1]));
+        if usual.iter().flat_map(|line| line.windows(2)).any(is_hidden) {
+            self.wall_between(partition, labels)
+        } else {
+            usual
+        }
+    }
+
+    /// Whether a wall runs through this label or one of the others, although it tries to go around them.
+    pub(super) fn hides_wall(&self, label: Label, scene: &Scene, others: &[Label]) -> bool {
+        let labels = [others, &[label]].concat();
+        let mut lines = scene.partitions.iter().flat_map(|partition| self.wall_around(partition, &labels));
+        let is_hidden = |two: &[Point]| labels.iter().any(|one| one.rect.is_crossed_by(two[0], two[1]));
+        lines.any(|line| line.windows(2).any(is_hidden))
+    }
+
+    /// Whether a label leaves a wall too little room between itself and the other side.
+    pub(super) fn blocks_wall(&self, label: Label, scene: &Scene, others: &[Label]) -> bool {
+        scene.partitions.iter().any(|partition| {
+            let across = if partition.side.contains(&label.node) { &partition.others } else { &partition.side };
+            self.side(across, others).iter().any(|rect| rect.overlaps(&label.rect.grown(PASSAGE)))
+        })
+    }
+
+    /// The boxes of these nodes, with their labels and the names of their zones.
+    fn side(&self, nodes: &[NodeId], labels: &[Label]) -> Vec<Rect> {
+        let own = self.nodes.iter().filter(|node| nodes.contains(&node.id)).map(|node| node.rect);
+        let labels = labels.iter().filter(|label| nodes.contains(&label.node)).map(|label| label.rect);
+        let is_own = |name: &Rect| self.server_beside(name).is_some_and(|server| nodes.contains(&server));
+        own.chain(labels).chain(self.areas.iter().map(|area| area.name).filter(is_own)).collect()
+    }
+
+    fn wall_between(&self, partition: &Partition, labels: &[Label]) -> Vec<Vec<Point>> {
+        let behind = self.side(&partition.side, labels);
+        let before = self.side(&partition.others, labels);
         if behind.is_empty() || before.is_empty() || matches!(self.nodes[0].style, Style::Box | Style::Cell) {
             return Vec::new();
         }
         let is_clear = |line: &Vec<Point>| {
             let mut all = self.nodes.iter().map(|node| node.rect).chain(self.areas.iter().map(|area| area.name));
-            !all.any(|rect| rect.grown(4.0).is_crossed_by(line[0], line[1]))
+            !all.any(|rect| rect.grown(HALF_WIDTH).is_crossed_by(line[0], line[1]))
         };
         let winding = || boundary::between(&behind, &before, (self.bounds.width, self.bounds.height));
         straight(&behind, &before, self).filter(is_clear).map_or_else(winding, |line| vec![line])

@@ -12,10 +12,12 @@ use crate::words::{duration, operation_noun, safe_width};
 /// The sizes must match `strip.css`.
 const TYPE_SIZE: f64 = 11.0;
 const LANE_EMS: f64 = 1.15;
-/// The least widths of a strip, each with the class of the labels that need it.
+/// The least widths of a strip at that type size, each with the class of the labels that need it.
 const WIDTHS: [(f64, &str); 3] = [(300.0, ""), (560.0, "from-medium"), (790.0, "from-wide")];
 /// The share of the width that even the quickest request gets.
 const SHORTEST_BAR: f64 = 0.006;
+
+const PENDING: &str = "pending";
 
 /// The class of the present run's strip.
 const PRESENT: &str = "requests";
@@ -78,7 +80,7 @@ impl Frame {
         let label = format!("{}. {}", self.title, strip.map_or_else(|| "No request yet.".to_owned(), description));
         html! {
             <div class={classes!("request-strip", self.id, strip.is_some_and(|strip| !strip.is_complete).then_some("is-dense"))} role="img" aria-label={label} data-testid={self.id}>
-                <small>{ self.title.clone() }</small>
+                <small><b>{ self.title.clone() }</b><span>{ strip.and_then(waits).map(|waits| format!("answers in {waits}")) }</span></small>
                 <svg height={format!("{:.2}em", LANE_EMS * number(self.rows))}>{ content }</svg>
             </div>
         }
@@ -113,13 +115,15 @@ impl Frame {
                 // An earlier run has stopped, so its bars no longer grow.
                 let growing =
                     (self.id == PRESENT).then(|| progress::filling(&(request.start..request.start + self.scale.width)));
-                let bar =
+                let filled =
                     growing.unwrap_or_else(|| html! { <rect width={percent(bar.right - bar.left)} height="100%" /> });
+                let is_label_inside = width_class(PENDING, bar.right - bar.left) == Some("");
+                let label_x = if is_label_inside { bar.left } else { bar.right };
                 return html! {
                     <g class="is-waiting">
-                        <svg x={x.clone()} {y} width="100%" {height}>{ bar }</svg>
+                        <svg {x} {y} width="100%" {height}>{ filled }</svg>
                         // Under a workload, the bars are too close for a label.
-                        if strip.is_complete { <text {x} y={baseline} dx="3">{ "pending" }</text> }
+                        if strip.is_complete { <text x={percent(label_x)} y={baseline} dx="3">{ PENDING }</text> }
                     </g>
                 };
             }
@@ -159,6 +163,14 @@ fn fitting(mark: &str, words: impl Iterator<Item = String>, share: f64) -> Html 
     spans.collect()
 }
 
+/// The shortest and the longest wait for an answer.
+fn waits(strip: &Strip) -> Option<String> {
+    let all = || strip.requests.iter().filter(|request| request.is_answered()).map(Request::wait);
+    let least = duration(all().min()?);
+    let most = duration(all().max()?);
+    Some(if least == most { least } else { format!("{least} to {most}") })
+}
+
 /// A strip in a few sentences.
 pub(super) fn description(strip: &Strip) -> String {
     let requests = &strip.requests;
@@ -176,11 +188,7 @@ pub(super) fn description(strip: &Strip) -> String {
     ];
     let counts: Vec<String> = counts.into_iter().flatten().collect();
     let mut sentences = vec![format!("{}: {}.", counted(requests.len() as u64, noun), counts.join(", "))];
-    let waits = || requests.iter().filter(|request| request.is_answered()).map(Request::wait);
-    if let Some((least, most)) = waits().min().map(duration).zip(waits().max().map(duration)) {
-        let range = if least == most { least } else { format!("{least} to {most}") };
-        sentences.push(format!("An answer took {range}."));
-    }
+    sentences.extend(waits(strip).map(|waits| format!("An answer took {waits}.")));
     sentences.extend(strip.outage_sentences());
     sentences.join(" ")
 }

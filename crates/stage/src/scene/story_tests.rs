@@ -93,7 +93,8 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
             let results: Vec<Rect> = callouts.iter().map(|callout| callout.rect).collect();
             let marks: Vec<Rect> = layout.link_marks(scene, &results).iter().map(LinkMark::rect).collect();
             let walls = layout.walls(scene);
-            let annotations = layout.annotations(scene, &[&results[..], &marks].concat(), &walls);
+            let labels: Vec<_> = callouts.iter().map(crate::layout::Callout::label).collect();
+            let annotations = layout.annotations(scene, &[&results[..], &marks].concat(), &labels, &walls);
             for note in &annotations {
                 let mut others = layout.taken().chain(results.iter().copied());
                 if others.any(|other| !other.contains(note.target) && note.points_through(&other)) {

@@ -357,23 +357,12 @@ fn chip(Props { card, node, member, open, .. }: &Props, chip: &Chip, width: Opti
         (Some(width), _) if width >= VALUE_WIDTH && !chip.values.is_empty() => {
             values::draw(chip, width, card.chips.len() + card.more == 1, node.style.is_roomy())
         }
-        _ => {
+        _ if member.is_some() => named(chip, text, "", &version, node.rect.width * 1.9, node.style),
+        (Some(width), _) => {
             // Without room for both, a lone copy shows its text.
-            let name = match width {
-                _ if member.is_some() => "",
-                Some(width) if width < VALUE_WIDTH * 1.3 => stem(&chip.name),
-                _ => &chip.name,
-            };
-            let text = text.filter(|_| member.is_some() || card.chips.len() + card.more == 1);
-            let version = if text.is_some() { String::new() } else { version };
-            let name = text.map_or_else(|| Html::from(name.to_owned()), Excerpt::draw);
-            let room = if member.is_some() { node.rect.width * 1.9 } else { width.unwrap_or_default() };
-            let type_size = BOLD * if node.style.is_roomy() { 13.0 } else { 10.0 };
-            let word = if safe_width(chip.word(), type_size) + 30.0 > room { chip.short_word() } else { chip.word() };
-            // Beside a warning, the file's name matters more than its version.
-            let has_room = safe_width(word, type_size) + safe_width(&version, type_size) + 45.0 <= room;
-            let version = if has_room || word == chip.word() { version } else { String::new() };
-            html! { <><span class="name" dir="auto">{ name }</span><i>{ word.to_owned() }</i><b>{ version }</b></> }
+            let text = text.filter(|_| card.chips.len() + card.more == 1);
+            let name = if width < VALUE_WIDTH * 1.3 { stem(&chip.name) } else { &chip.name };
+            named(chip, text, name, &version, width, node.style)
         }
     };
     html! {
@@ -386,6 +375,24 @@ fn chip(Props { card, node, member, open, .. }: &Props, chip: &Chip, width: Opti
             { inside }
         </div>
     }
+}
+
+/// The inside of a chip on one line: a text, or else the name and the version, with any warning.
+fn named(chip: &Chip, text: Option<&Excerpt>, name: &str, version: &str, room: f64, style: Style) -> Html {
+    let type_size = if style.is_roomy() { 16.0 } else { 13.0 };
+    let word_size = BOLD * (type_size - 3.0);
+    let word = if safe_width(chip.word(), word_size) + 30.0 > room { chip.short_word() } else { chip.word() };
+    if let Some(text) = text {
+        return html! { <><span class="name" dir="auto">{ text.draw() }</span><i>{ word.to_owned() }</i></> };
+    }
+    let fits = |name: &str, version: &str| {
+        let beside = safe_width(word, word_size) + safe_width(version, type_size);
+        word.is_empty() || safe_width(name, type_size) + beside + 20.0 <= room
+    };
+    // Beside a warning, the file's name loses its extension, and then the version gives way.
+    let name = if fits(name, version) { name } else { stem(name) };
+    let version = if fits(name, version) { version } else { "" };
+    html! { <><span class="name" dir="auto">{ name.to_owned() }</span><i>{ word.to_owned() }</i><b>{ version.to_owned() }</b></> }
 }
 
 /// What a thumbnail shows.

@@ -10,12 +10,12 @@ use yew::prelude::*;
 use super::placed::data_box;
 use super::{brackets, panels, rebuilt, ring};
 use crate::geometry::{Point, Rect, px};
-use crate::layout::{Layout, PlacedAnnotation};
+use crate::layout::{Callout, Label, Layout, PlacedAnnotation};
 use crate::scene::partition::Partition;
 use crate::scene::{Annotation, Card, Scene};
 
-/// Takes the boxes and the walls that annotations must avoid, and adds the boxes of the annotations.
-type Draw = fn(&Scene, &Rc<Layout>, &mut Vec<Rect>, &[Vec<Point>]) -> Html;
+/// Takes the results, the boxes and the walls that annotations must avoid, and adds the boxes of the annotations.
+type Draw = fn(&Scene, &Rc<Layout>, &[Callout], &mut Vec<Rect>, &[Vec<Point>]) -> Html;
 
 /// The functions that a view downloads.
 #[derive(Clone, Copy)]
@@ -73,14 +73,23 @@ fn annotation(placed: &PlacedAnnotation<'_>) -> Html {
 }
 
 /// The walls, the brackets of quorums, the logs, the rebuilt file, the panels and the annotations.
-fn draw(scene: &Scene, layout: &Rc<Layout>, reserved: &mut Vec<Rect>, walls: &[Vec<Point>]) -> Html {
+fn draw(
+    scene: &Scene,
+    layout: &Rc<Layout>,
+    results: &[Callout],
+    reserved: &mut Vec<Rect>,
+    walls: &[Vec<Point>],
+) -> Html {
     let client = scene.clients.first().and_then(|client| layout.node(NodeId::Client(client.id)));
     let file = scene.rebuilt.as_ref().zip(client).zip(layout.file_text);
-    let annotations = layout.annotations(scene, reserved, walls);
+    // The lab puts a wall's controls on its usual way.
+    let mut labels: Vec<Label> = results.iter().filter(|_| !scene.detail.is_full).map(Callout::label).collect();
+    let annotations = layout.annotations(scene, reserved, &labels, walls);
+    labels.extend(annotations.iter().map(PlacedAnnotation::label));
     reserved.extend(annotations.iter().map(|one| one.rect));
     html! {
         <>
-            <Walls partitions={scene.partitions.clone()} layout={Rc::clone(layout)} />
+            <Walls partitions={scene.partitions.clone()} {labels} layout={Rc::clone(layout)} />
             { scene.sets.as_ref().map_or_default(|sets| brackets::draw(sets, layout, &scene.names)) }
             { scene.logs.as_ref().zip(layout.logs).map_or_default(|(logs, area)| ring::logs(logs, area)) }
             { file.map_or_default(|((file, node), text)| rebuilt::draw(file, node.rect, text, &scene.names)) }
@@ -94,21 +103,22 @@ fn draw(scene: &Scene, layout: &Rc<Layout>, reserved: &mut Vec<Rect>, walls: &[V
 #[derive(Properties)]
 struct Props {
     partitions: Vec<Partition>,
+    labels: Vec<Label>,
     layout: Rc<Layout>,
 }
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.partitions == other.partitions && Rc::ptr_eq(&self.layout, &other.layout)
+        self.partitions == other.partitions && self.labels == other.labels && Rc::ptr_eq(&self.layout, &other.layout)
     }
 }
 
 /// Two lines with a hatch between them.
 #[function_component]
-fn Walls(Props { partitions, layout }: &Props) -> Html {
+fn Walls(Props { partitions, labels, layout }: &Props) -> Html {
     let wall = |partition: &Partition| {
         let mut d = String::new();
-        for (index, at) in layout.wall(partition).iter().flat_map(|line| line.iter().enumerate()) {
+        for (index, at) in layout.wall_around(partition, labels).iter().flat_map(|line| line.iter().enumerate()) {
             let _ = write!(d, "{}{} {}", if index == 0 { 'M' } else { 'L' }, px(at.x), px(at.y));
         }
         html! {

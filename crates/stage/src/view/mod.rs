@@ -123,7 +123,8 @@ impl Stage {
             reserved.extend(callouts.iter().map(|callout| callout.rect));
             let marks = layout.link_marks(scene, &reserved);
             reserved.extend(marks.iter().map(LinkMark::rect));
-            let diagrams = controls.diagrams.map(|diagrams| (diagrams.draw)(scene, layout, &mut reserved, &walls));
+            let diagrams =
+                controls.diagrams.map(|diagrams| (diagrams.draw)(scene, layout, &callouts, &mut reserved, &walls));
             if layout.logs.is_some() {
                 reserved.extend(layout.overhangs(scene));
             }

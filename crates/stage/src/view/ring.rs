@@ -8,14 +8,18 @@ use super::placed::{data_box, set};
 use crate::flight::ratio;
 use crate::geometry::Rect;
 use crate::layout::{WIDE_LOGS, log_text_height, number};
-use crate::logs::Logs;
+use crate::logs::{Cell, Logs};
 use crate::scene::Scene;
-use crate::words::text_width;
+use crate::words::{safe_width, text_width};
 
 /// The column of terms, with the gaps around it.
 const TERM_WIDTH: f64 = 34.0;
 /// The column of names, if they are IDs.
 const ID_WIDTH: f64 = 22.0;
+/// The borders and gaps around an entry's text.
+const ENTRY_PADDING: f64 = 8.0;
+/// The width of the stage's own typeface, as a share of the safe width.
+const TYPEFACE_SHARE: f64 = 0.88;
 
 /// The width of the column of names.
 fn name_width(logs: &Logs, area: Rect) -> f64 {
@@ -37,11 +41,27 @@ fn cell(logs: &Logs, area: Rect) -> (f64, f64) {
     (height.min(width + 2.0), width)
 }
 
+fn type_size(logs: &Logs, area: Rect) -> f64 {
+    let (height, width) = cell(logs, area);
+    (height * 0.45).min(width * 0.16).clamp(11.0, 20.0).round()
+}
+
+/// Whether the last so many columns have room for their whole texts, if the others give way to the wide ones.
+fn fits_whole(logs: &Logs, area: Rect, columns: usize) -> bool {
+    let size = type_size(logs, area) * TYPEFACE_SHARE;
+    let text = |cell: &Cell| if let Cell::Entry { summary, .. } = cell { safe_width(summary, size) } else { 0.0 };
+    let widest =
+        |index: usize| logs.rows.iter().map(|row| text(&row.cells[index])).fold(safe_width("term 1", size), f64::max);
+    let needed: f64 = (0..logs.length()).rev().take(columns).map(|index| widest(index) + ENTRY_PADDING).sum();
+    needed <= entries_width(logs, area)
+}
+
 pub(super) fn logs(logs: &Logs, area: Rect) -> Html {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
     let columns = (entries_width(logs, area) / cell(logs, area).1).max(1.0) as usize;
     let (height, width) = cell(logs, area);
-    let class = classes!("ring-logs", (area.width >= WIDE_LOGS).then_some("wide"));
+    let whole = fits_whole(logs, area, columns).then_some("has-whole-texts");
+    let class = classes!("ring-logs", (area.width >= WIDE_LOGS).then_some("wide"), whole);
     html! { <div {class} data-box={data_box(area)}>{ logs.table(columns, width >= 52.0 && height >= 28.0) }</div> }
 }
 
@@ -50,7 +70,7 @@ pub(super) fn size_logs(room: &Element, logs: &Logs, area: Rect) {
     set(room, "--log-name", &format!("{}px", name_width(logs, area).max(32.0)));
     set(room, "--log-row", &format!("{height}px"));
     set(room, "--log-column", &format!("{width}px"));
-    set(room, "--log-font", &format!("{}px", (height * 0.45).min(width * 0.16).clamp(11.0, 20.0).round()));
+    set(room, "--log-font", &format!("{}px", type_size(logs, area)));
 }
 
 /// Shows what is left of each election timer.

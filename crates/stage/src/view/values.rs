@@ -12,6 +12,7 @@ const LETTER: f64 = 6.0;
 /// A text of this width fits any chip.
 const SHORT_TEXT: f64 = 9.0 * LETTER;
 const VERSION_WIDTH: f64 = 32.0;
+const TIME_WIDTH: f64 = 54.0;
 
 /// The inside of a chip that is so wide. The only file of a card can do without its name.
 pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool, is_roomy: bool) -> Html {
@@ -27,10 +28,12 @@ pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool, is_roomy: bool) -> H
     };
     let word = if word.is_empty() || fits(word, 0.0) { word } else { chip.short_word() };
     let needs_versions_place = !fits(word, VERSION_WIDTH);
-    let name =
-        if is_alone && word.contains(' ') && !fits(word, VERSION_WIDTH + 3.0 * LETTER) { "" } else { &chip.name };
+    let time_width = if shown.iter().any(|value| value.timestamp.is_some()) { TIME_WIDTH } else { 0.0 };
+    let name_width = safe_width(&chip.name, if is_roomy { 12.0 } else { 10.0 });
+    let is_name_cut = !word.is_empty() && !fits(word, VERSION_WIDTH + time_width + name_width);
+    let name = if is_alone && is_name_cut { "" } else { &chip.name };
     let line = |(index, Value { version, text, excerpt, is_list, timestamp }): (usize, &Value)| {
-        let room = width - 44.0 - if timestamp.is_some() { 54.0 } else { 0.0 };
+        let room = width - 44.0 - if timestamp.is_some() { TIME_WIDTH } else { 0.0 };
         let text = text.as_deref().unwrap_or(&chip.name);
         let length = number(text.chars().count()) * LETTER;
         // A text that is short of room gets the smallest type, then the version's place, and then a second line.
