@@ -166,8 +166,11 @@ enum Task {
         /// Measure instead how much longer each method of `Cluster` and each command takes at ten times the size.
         #[arg(long, conflicts_with_all = ["page", "search", "durability"])]
         growth: bool,
+        /// Time one headless test instead, natively, beside the same test in turmoil.
+        #[arg(long, conflicts_with_all = ["page", "search", "durability", "growth"])]
+        turmoil: bool,
         /// Compare the working tree's rates with those of this commit, which may be a branch or a tag.
-        #[arg(long, value_name = "COMMIT", conflicts_with_all = ["page", "search", "durability", "growth"])]
+        #[arg(long, value_name = "COMMIT", conflicts_with_all = ["page", "search", "durability", "growth", "turmoil"])]
         against: Option<String>,
     },
     /// Check format, lints, types, docs and licences. The lints need one particular version of Rust.
@@ -271,6 +274,7 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Bench { search: true, .. } => bench::search(&project)?,
         Task::Bench { durability: true, .. } => bench::durability(&project)?,
         Task::Bench { growth: true, .. } => bench::growth(&project)?,
+        Task::Bench { turmoil: true, .. } => bench::turmoil(&project)?,
         Task::Bench { page: false, .. } => bench::bench(&project)?,
         Task::Bench { page: true, .. } => bench_page::bench(&project)?,
         Task::Check { javascript } => check::check(&project, javascript),

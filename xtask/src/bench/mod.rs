@@ -80,6 +80,13 @@ pub fn growth(project: &Project) -> Result<bool> {
     run_natively_and_in_node(project, &["--package", "replicarium", "--no-default-features", "--bench", "growth"])
 }
 
+/// Prints the times of one headless test with `Cluster` and in turmoil.
+pub fn turmoil(project: &Project) -> Result<bool> {
+    let mut cargo = command("cargo");
+    cargo.current_dir(project.root()).args(["run", "--profile", "release-fast", "--package", "turmoil-bench"]);
+    Ok(tee(&mut cargo, |_| {})?.success())
+}
+
 /// `program` has the arguments of `cargo test` that choose a benchmark.
 fn run_natively_and_in_node(project: &Project, program: &[&str]) -> Result<bool> {
     let ready = setup::setup(project, &[Need::TestRunner])?;
