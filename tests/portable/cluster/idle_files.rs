@@ -79,3 +79,36 @@ fn a_new_file_wakes_no_other() -> Outcome {
     }
     Ok(())
 }
+
+/// The events of a change to one file among so many idle ones.
+fn events_of(change: fn(&mut Cluster) -> Result<(), Error>, protocol: &str, files: usize) -> Result<usize, Error> {
+    let mut cluster = design(protocol).set("backups", "[{ name = 'vault' }]").build()?;
+    (0..files).try_for_each(|file| cluster.write(&file.to_string(), "one"))?;
+    cluster.advance(Duration::from_secs(1))?;
+    let before = cluster.session().events().len();
+    change(&mut cluster)?;
+    cluster.advance(Duration::from_secs(1))?;
+    Ok(cluster.session().events().len() - before)
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_backup_and_the_restore_of_one_file_wake_no_other() -> Outcome {
+    let restore = |cluster: &mut Cluster| {
+        cluster.back_up()?;
+        cluster.delete("0")?;
+        cluster.restore("0")?;
+        cluster.expect_read("0", "one")
+    };
+    for protocol in WITH_LEADER {
+        assert!(events_of(restore, protocol, 3 * FILES)? < events_of(restore, protocol, FILES)? * 5 / 4, "{protocol}");
+    }
+    Ok(())
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_dropped_copy_costs_each_other_file_only_its_resent_membership() -> Outcome {
+    let events = |files| events_of(|cluster| cluster.set_copies("0", 2), "primary-replica", files);
+    // A message is sent, and it arrives.
+    assert!(events(2 * FILES)? <= events(FILES)? + 2 * FILES);
+    Ok(())
+}

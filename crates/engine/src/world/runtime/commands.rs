@@ -58,11 +58,11 @@ impl World {
             Command::EndPlan => Ok(None),
             command => {
                 let assigns_copies = matches!(command, Command::SetCopies { .. } | Command::RemoveServer { .. });
-                let is_about_one_file = matches!(command, Command::SetCopies { .. });
+                let wakes_all = super::quiescence::affects_idle_groups(&command);
                 self.record_all_discarded();
                 self.operate(command)?;
                 self.drop_calls_of_stopped_servers();
-                if !is_about_one_file {
+                if wakes_all {
                     self.wake_all_groups();
                 }
                 // Any fault or repair may change which servers can take a copy.

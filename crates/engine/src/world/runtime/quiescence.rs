@@ -1,14 +1,28 @@
 //! Idle groups go quiet, like the hibernating regions of `TiKV`: they get no ticks, and so send no heartbeats.
 //!
-//! Only a group whose heartbeats would all succeed goes quiet. A request, a decision or any command of the operator wakes
-//! it. Every fault is such a command, so its timeouts start when the first heartbeat would have been missed.
+//! Only a group whose heartbeats would all succeed goes quiet. A request or a new decision wakes it. So does any command
+//! that changes a server, a link or a rule, and a fault's timeouts thus start when the first heartbeat would be missed.
 
-use crate::replication::{ALWAYS_AWAKE_FILES, Input, InstanceEffect};
+use crate::replication::{ALWAYS_AWAKE_FILES, Directive, Input, Instance, InstanceEffect};
 use crate::sim::{GroupId, ServerId};
+use crate::world::command::Command;
 use crate::world::engine::World;
 
 /// A group goes quiet after so many units of its timers.
 const IDLE_UNITS: u64 = 4;
+
+/// Whether it may change what an idle group's heartbeats would find. The others reach a group only through its inputs.
+pub(super) fn affects_idle_groups(command: &Command) -> bool {
+    !matches!(
+        command,
+        Command::SetCopies { .. }
+            | Command::Backup { .. }
+            | Command::Restore { .. }
+            | Command::RestoreFile { .. }
+            | Command::SetTraffic { .. }
+            | Command::SetWorkload { .. }
+    )
+}
 
 impl World {
     /// Lets a test choose above how many adjustable files the idle groups go quiet.
@@ -40,9 +54,16 @@ impl World {
         }
     }
 
-    pub(super) fn wake_for_input(&mut self, group: GroupId, input: &Input<'_>) {
+    pub(super) fn wake_for_input(&mut self, server: ServerId, group: GroupId, input: &Input<'_>) {
         // If one of these matters, its effects wake the group.
-        if !matches!(input, Input::Tick | Input::Timer(_) | Input::Message { .. } | Input::Lease(_)) {
+        let is_routine = match input {
+            Input::Tick | Input::Timer(_) | Input::Message { .. } | Input::Lease(_) => true,
+            Input::Directive { directive: Directive::NewMembership(membership), .. } => {
+                self.cluster.servers.instance(server, group).map(Instance::membership_number) == Some(membership.number)
+            }
+            _ => false,
+        };
+        if !is_routine {
             self.wake(group);
         }
     }

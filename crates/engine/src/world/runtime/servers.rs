@@ -149,7 +149,7 @@ impl World {
 
     /// Like `with_instance`, but returns the effects.
     pub(super) fn effects_of(&mut self, id: ServerId, group: GroupId, input: Input<'_>) -> Vec<InstanceEffect> {
-        self.wake_for_input(group, &input);
+        self.wake_for_input(id, group, &input);
         let now = self.now;
         let is_started = self.cluster.servers.instance(id, group).is_some_and(Instance::is_started);
         let mut started = if is_started { Vec::new() } else { self.effects_of_start(id, group) };
