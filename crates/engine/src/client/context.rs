@@ -1,6 +1,8 @@
 //! What each client has last read or written of a file: its causal context, and the values that it would merge.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+use litemap::LiteMap;
 
 use crate::replication::{Copy, Revision, Revisions, Sibling, Version, VersionVector, WriteContext};
 use crate::sim::{ClientId, Content, FileId, SharedMap};
@@ -23,7 +25,7 @@ struct SeenFile {
 struct FileContexts {
     /// How many writes were issued.
     writes: u64,
-    clients: BTreeMap<ClientId, SeenFile>,
+    clients: LiteMap<ClientId, SeenFile>,
 }
 
 /// The contexts of all clients for all files. Clones share them until they change.

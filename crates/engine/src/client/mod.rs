@@ -16,9 +16,10 @@ pub use workload::{
 };
 
 use core::ops::Range;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
 use self::directory::Directory;
@@ -141,7 +142,7 @@ pub struct Client {
     id: ClientId,
     settings: ClientSettings,
     directory: Directory,
-    pending: BTreeMap<OperationId, Pending>,
+    pending: LiteMap<OperationId, Pending>,
     tick: Span,
     ticking: bool,
 }
@@ -152,7 +153,7 @@ impl Client {
     pub fn new(id: ClientId, settings: ClientSettings, coordinators: u8) -> Self {
         let directory = Directory::new(coordinators);
         let tick = tick(&settings, TICK, Span::ZERO);
-        Self { id, settings, directory, pending: BTreeMap::new(), tick, ticking: false }
+        Self { id, settings, directory, pending: LiteMap::new(), tick, ticking: false }
     }
 
     /// Sets the cluster's timing. A client checks long timeouts as rarely as the coordinator does.
@@ -166,7 +167,7 @@ impl Client {
             id: self.id,
             settings: ClientSettings { zone: Some(zone), ..self.settings.clone() },
             directory: self.directory.on_server(server),
-            pending: BTreeMap::new(),
+            pending: LiteMap::new(),
             tick: self.tick,
             ticking: false,
         }

@@ -1,7 +1,8 @@
 //! The members of a replica group and their roles, as the coordinator has decided.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
+use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
 use super::Epoch;
@@ -49,10 +50,10 @@ pub struct Membership {
     pub departed: BTreeSet<ServerId>,
     /// Servers that dropped out of the group because they were silent, each with the number of the disk that it had
     /// then. They may have the only copies once every in-sync disk is lost.
-    pub absent: BTreeMap<ServerId, u32>,
+    pub absent: LiteMap<ServerId, u32>,
     /// Each member's incarnation at the time of the decision. It shows a later coordinator leader which members have
     /// restarted since, and keeps a restarted primary from acting on an old appointment.
-    pub incarnations: BTreeMap<ServerId, Incarnation>,
+    pub incarnations: LiteMap<ServerId, Incarnation>,
 }
 
 /// A membership's contribution to the checksum in a heartbeat. The number is hashed, so that different sets of

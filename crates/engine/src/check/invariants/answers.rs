@@ -1,6 +1,8 @@
 //! Checks that a write meets the policy's requirements at the moment it is acknowledged.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+use litemap::LiteMap;
 
 use super::group::GroupChecks;
 use crate::check::Oracle;
@@ -19,9 +21,9 @@ pub(super) struct Logged {
 #[derive(Clone, Debug, Default)]
 pub(super) struct DataLosses {
     /// Through a lost disk or a dropped group.
-    pub disks: BTreeMap<ServerId, EventId>,
+    pub disks: LiteMap<ServerId, EventId>,
     /// Through a crash, which loses what is only in memory.
-    pub crashes: BTreeMap<ServerId, EventId>,
+    pub crashes: LiteMap<ServerId, EventId>,
 }
 
 /// An acknowledgement sent to a client.
@@ -40,7 +42,7 @@ impl DataLosses {
     /// Whether the server has lost data since this event, so it may once have had more than it has now.
     fn since(&self, ack_when: AckWhen, server: ServerId, since: EventId) -> bool {
         let later =
-            |data_losses: &BTreeMap<ServerId, EventId>| data_losses.get(&server).is_some_and(|event| *event > since);
+            |data_losses: &LiteMap<ServerId, EventId>| data_losses.get(&server).is_some_and(|event| *event > since);
         later(&self.disks) || (ack_when != AckWhen::OnDisk && later(&self.crashes))
     }
 

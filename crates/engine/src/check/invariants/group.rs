@@ -1,6 +1,8 @@
 //! The checker's state for one group.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+use litemap::LiteMap;
 
 use super::Invariant;
 use super::causes::Succession;
@@ -17,22 +19,22 @@ pub(super) struct GroupChecks {
     /// The guarantees to check.
     pub contract: Contract,
     /// The primary of each cluster and epoch.
-    pub primaries: BTreeMap<(u32, Epoch), ServerId>,
+    pub primaries: LiteMap<(u32, Epoch), ServerId>,
     pub succession: Succession,
     /// The highest epoch for which a primary was named.
     pub latest_epoch: Epoch,
     /// Each server that has a log or files of the group on its disk, and how far its log goes.
-    pub logs: BTreeMap<ServerId, LogEnd>,
+    pub logs: LiteMap<ServerId, LogEnd>,
     pub durability: Durability,
     /// By cluster. The logs of each one are safe, whatever an operator has forced.
-    pub log_safety: BTreeMap<u32, LogSafety>,
+    pub log_safety: LiteMap<u32, LogSafety>,
     /// Whether an operator has forced a configuration, and the group has not been a single cluster since.
     pub is_forced: bool,
     pub reads: ReadTracker,
     /// Servers that were removed from the group but may not know it, and so may serve stale reads.
     strays: BTreeSet<ServerId>,
     /// The former strays that have rejoined, each with the last read that had started by then.
-    returned: BTreeMap<ServerId, Option<OperationId>>,
+    returned: LiteMap<ServerId, Option<OperationId>>,
     /// Whether a server has lost writes that counted as on disk.
     pub has_lost_cache: bool,
     /// Whether reads have lost all guarantees.
@@ -50,16 +52,16 @@ impl GroupChecks {
         let contract = world.contract_while_synced(group);
         Self {
             contract,
-            primaries: BTreeMap::new(),
+            primaries: LiteMap::new(),
             succession: Succession::default(),
             latest_epoch: Epoch::default(),
-            logs: BTreeMap::new(),
+            logs: LiteMap::new(),
             durability: Durability::new(contract.promises.keeps),
-            log_safety: BTreeMap::new(),
+            log_safety: LiteMap::new(),
             is_forced: false,
             reads: ReadTracker::default(),
             strays: BTreeSet::new(),
-            returned: BTreeMap::new(),
+            returned: LiteMap::new(),
             reads_are_void: false,
             has_lost_cache: false,
             without_acks: BTreeSet::new(),

@@ -4,8 +4,7 @@
 //! last failure, or lasts for as long as a request is waiting. Any success ends a gap, so if a client's requests
 //! overlap, a latency can be longer than the longest gap.
 
-use std::collections::BTreeMap;
-
+use litemap::LiteMap;
 use serde::Serialize;
 
 use super::times::{TimeRecorder, Times};
@@ -69,8 +68,8 @@ struct Gap {
 pub(super) struct OperationRecorder {
     counts: Operations,
     latency: TimeRecorder,
-    under_way: BTreeMap<OperationId, Time>,
-    gaps: BTreeMap<NodeId, Gap>,
+    under_way: LiteMap<OperationId, Time>,
+    gaps: LiteMap<NodeId, Gap>,
     longest_gap: Span,
 }
 

@@ -8,8 +8,10 @@
 //! promise** progress without a majority of the nodes. An accepted decision is durable at once: it is small, and the
 //! coordinator's disk is not the subject of this simulation.
 
+use litemap::LiteMap;
+
 use crate::replication::mutation::{Mutation, broken};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::CoordinatorOut;
@@ -33,7 +35,7 @@ enum NodeRole {
     },
     /// For each other node, the last decision it accepted and when its reply arrived.
     Leader {
-        accepted_by: BTreeMap<CoordinatorId, (u64, Time)>,
+        accepted_by: LiteMap<CoordinatorId, (u64, Time)>,
     },
 }
 
@@ -286,7 +288,7 @@ impl Consensus {
     }
 
     fn become_leader(&mut self) {
-        self.role = NodeRole::Leader { accepted_by: BTreeMap::new() };
+        self.role = NodeRole::Leader { accepted_by: LiteMap::new() };
         self.knows_leader = true;
         self.try_commit();
     }

@@ -1,7 +1,9 @@
 //! Failure detection: which servers a node suspects, and the last known incarnation of each.
 
 use core::ops::Range;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+use litemap::LiteMap;
 
 use crate::replication::{Detector, HeartbeatHistory, Incarnation};
 use crate::sim::{ServerId, Span, Time};
@@ -27,7 +29,7 @@ pub(super) struct Heard {
 /// One node's view of the servers' liveness.
 #[derive(Clone, Debug)]
 pub(super) struct FailureDetection {
-    servers: BTreeMap<ServerId, DetectedStatus>,
+    servers: LiteMap<ServerId, DetectedStatus>,
 }
 
 impl FailureDetection {

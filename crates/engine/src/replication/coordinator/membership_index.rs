@@ -1,7 +1,9 @@
 //! The groups of each server, according to the committed decisions.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
+
+use litemap::LiteMap;
 
 use crate::replication::{Decisions, Membership, share_of_sum};
 use crate::sim::{GroupId, ServerId};
@@ -15,7 +17,7 @@ pub(super) struct MembershipIndex {
     decisions: Arc<Decisions>,
     /// The highest membership number.
     newest: u64,
-    by_server: BTreeMap<ServerId, ServerGroups>,
+    by_server: LiteMap<ServerId, ServerGroups>,
 }
 
 /// The groups of one server.

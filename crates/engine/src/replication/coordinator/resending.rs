@@ -1,6 +1,6 @@
 //! When a server whose heartbeat shows other memberships gets all of them again.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use super::configuration::Configuration;
 use crate::replication::{ALWAYS_AWAKE_FILES, GroupPlacement};
@@ -12,7 +12,7 @@ const PATIENCE_UNITS: u64 = 4;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Resending {
-    differs_since: BTreeMap<ServerId, Time>,
+    differs_since: LiteMap<ServerId, Time>,
 }
 
 impl Resending {

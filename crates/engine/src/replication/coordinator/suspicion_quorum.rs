@@ -7,7 +7,9 @@
 //! the follower shares the quorum's view of more primaries, or else hears more servers. The best placed
 //! follower then starts the next election.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+use litemap::LiteMap;
 
 use super::configuration::Configuration;
 use super::failure_detection::FailureDetection;
@@ -50,7 +52,7 @@ pub(super) struct SuspicionQuorum {
     quorum: usize,
     majority: usize,
     pub detection: FailureDetection,
-    reports: BTreeMap<CoordinatorId, Report>,
+    reports: LiteMap<CoordinatorId, Report>,
     outranked_since: Option<Time>,
 }
 
@@ -66,7 +68,7 @@ impl SuspicionQuorum {
             quorum: policy.suspicion_quorum.min(node_count),
             majority: node_count / 2 + 1,
             detection: FailureDetection::new(now, policy.heartbeat_every, servers),
-            reports: BTreeMap::new(),
+            reports: LiteMap::new(),
             outranked_since: None,
         })
     }

@@ -17,8 +17,9 @@
 //! servers keeps as many copies as one with many, so a server that is alone in its zone can be given a
 //! copy of every shard.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
+use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
 use crate::sim::{ServerId, ZoneId};
@@ -69,18 +70,18 @@ impl RingSettings {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ring {
     settings: RingSettings,
-    servers: BTreeMap<ServerId, ZoneId>,
+    servers: LiteMap<ServerId, ZoneId>,
     virtual_nodes: Vec<(u64, ServerId)>,
     /// The number of servers in each zone, cached because every walk needs it.
-    zone_sizes: BTreeMap<ZoneId, usize>,
+    zone_sizes: LiteMap<ZoneId, usize>,
 }
 
 impl Ring {
     /// The ring of these servers. Their order does not matter. If a server is listed twice, the last zone counts.
     #[must_use]
     pub fn new(settings: RingSettings, servers: impl IntoIterator<Item = (ServerId, ZoneId)>) -> Self {
-        let nothing = BTreeMap::new();
-        let empty = Self { settings, servers: nothing, virtual_nodes: Vec::new(), zone_sizes: BTreeMap::new() };
+        let nothing = LiteMap::new();
+        let empty = Self { settings, servers: nothing, virtual_nodes: Vec::new(), zone_sizes: LiteMap::new() };
         empty.with_servers(servers)
     }
 
@@ -89,7 +90,7 @@ impl Ring {
     #[must_use]
     pub fn with_servers(&self, servers: impl IntoIterator<Item = (ServerId, ZoneId)>) -> Self {
         let settings = self.settings;
-        let servers: BTreeMap<ServerId, ZoneId> = servers.into_iter().collect();
+        let servers: LiteMap<ServerId, ZoneId> = servers.into_iter().collect();
         let stay = self.virtual_nodes.iter().copied().filter(|(_, server)| servers.contains_key(server));
         let new = servers.keys().copied().filter(|server| !self.servers.contains_key(server)).flat_map(|server| {
             (0..settings.virtual_nodes.max(1)).map(move |index| (virtual_node(server, index), server))
@@ -106,7 +107,7 @@ impl Ring {
             rest = later;
         }
         virtual_nodes.extend_from_slice(rest);
-        let mut zone_sizes = BTreeMap::new();
+        let mut zone_sizes = LiteMap::new();
         for zone in servers.values() {
             *zone_sizes.entry(*zone).or_default() += 1;
         }
@@ -135,7 +136,7 @@ impl Ring {
         let wanted = factor.min(self.servers.len());
         let mut walk = self.clockwise(shard);
         let mut passed_over: Vec<(ServerId, ZoneId)> = Vec::new();
-        let mut taken_of_zone: BTreeMap<ZoneId, usize> = BTreeMap::new();
+        let mut taken_of_zone: LiteMap<ZoneId, usize> = LiteMap::new();
         let mut members = Vec::with_capacity(wanted);
         let mut pass = 1;
         while members.len() < wanted {
@@ -166,7 +167,7 @@ impl Ring {
     }
 
     /// Whether enough servers are taken, or every zone has given as many as there are passes, or all it has.
-    fn is_complete(&self, pass: usize, wanted: usize, taken_of_zone: &BTreeMap<ZoneId, usize>) -> bool {
+    fn is_complete(&self, pass: usize, wanted: usize, taken_of_zone: &LiteMap<ZoneId, usize>) -> bool {
         let taken = |zone: &ZoneId| taken_of_zone.get(zone).copied().unwrap_or(0);
         taken_of_zone.values().sum::<usize>() >= wanted
             || self.zone_sizes.iter().all(|(zone, size)| taken(zone) >= pass.min(*size))

@@ -4,7 +4,7 @@
 //! or a protocol that elects its leader, then adds and removes them safely. A choice stays until a command, a removal or
 //! a destroyed disk forces another, so no copy moves back when a server returns.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use super::Planner;
 use super::choice::{Candidate, Choice, Condition, Wish};
@@ -26,7 +26,7 @@ pub(crate) struct Assignment {
 
 /// How many adjustable files are assigned to each server.
 #[derive(Default)]
-pub(crate) struct Loads(BTreeMap<ServerId, usize>);
+pub(crate) struct Loads(LiteMap<ServerId, usize>);
 
 impl Loads {
     fn load(&self, server: ServerId) -> usize {

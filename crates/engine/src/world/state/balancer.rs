@@ -7,7 +7,7 @@
 //! **The targets.** Every instance checks the service's instances itself, so a standby's list is ready. If none is
 //! healthy, it keeps its last list, since the fault may be in its own links.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use crate::client::{Attempt, Route};
 use crate::replication::{BalancerMessage, Incarnation};
@@ -91,10 +91,10 @@ pub(crate) struct Balancer {
     pub next_tick: Time,
     role: Role,
     /// When each active instance of the service last passed a check.
-    healthy: BTreeMap<ServerId, Time>,
+    healthy: LiteMap<ServerId, Time>,
     targets: Vec<ServerId>,
     route: Route,
-    calls: BTreeMap<OperationId, ForwardedCall>,
+    calls: LiteMap<OperationId, ForwardedCall>,
 }
 
 impl Balancer {
@@ -106,10 +106,10 @@ impl Balancer {
             incarnation,
             next_tick: now,
             role: Role::Standby { heard_at: now },
-            healthy: BTreeMap::new(),
+            healthy: LiteMap::new(),
             targets,
             route: Route::default(),
-            calls: BTreeMap::new(),
+            calls: LiteMap::new(),
         }
     }
 

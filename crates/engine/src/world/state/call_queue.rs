@@ -2,7 +2,9 @@
 //!
 //! The instance works on one call at a time, in the order of arrival. Its read of a file takes none of that time.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+
+use litemap::LiteMap;
 
 use crate::replication::{Answer, Incarnation};
 use crate::sim::{EventId, NodeId, OperationId, SharedMap, Span, Time};
@@ -48,7 +50,7 @@ pub(crate) struct CallQueue {
     /// When that one is done.
     pub done_at: Time,
     /// The calls that wait for these reads.
-    reading: BTreeMap<OperationId, HeldCall>,
+    reading: LiteMap<OperationId, HeldCall>,
     /// The calls that may be resent. Heavy traffic leaves tens of thousands, so the clones of a world share them.
     known: SharedMap<OperationId, KnownCall>,
     /// When it last received or answered a call.
@@ -61,7 +63,7 @@ impl CallQueue {
             incarnation,
             calls: VecDeque::new(),
             done_at: Time::ZERO,
-            reading: BTreeMap::new(),
+            reading: LiteMap::new(),
             known: SharedMap::default(),
             active_at: Time::ZERO,
         }

@@ -1,6 +1,8 @@
 //! The clients of a world, each with its background workload.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+use litemap::LiteMap;
 
 use crate::client::{Client, ClientEffect, Generator, Planned, Workload};
 use crate::replication::Incarnation;
@@ -23,8 +25,8 @@ struct Reader {
 /// All clients, in the order of their ids.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
-    all: BTreeMap<ClientId, ClientEntry>,
-    readers: BTreeMap<ServerId, Reader>,
+    all: LiteMap<ClientId, ClientEntry>,
+    readers: LiteMap<ServerId, Reader>,
     /// A reusable buffer, empty between inputs.
     effects: Vec<ClientEffect>,
 }
@@ -88,8 +90,8 @@ impl Clients {
 
     /// The clients and the readers.
     fn iter_mut(&mut self) -> impl Iterator<Item = &mut Client> {
-        let readers = self.readers.values_mut().map(|reader| &mut reader.client);
-        self.all.values_mut().map(|entry| &mut entry.client).chain(readers)
+        let readers = self.readers.iter_mut().map(|(_, reader)| &mut reader.client);
+        self.all.iter_mut().map(|(_, entry)| &mut entry.client).chain(readers)
     }
 
     pub fn set_coordinators(&mut self, count: u8) {
@@ -97,11 +99,11 @@ impl Clients {
     }
 
     pub fn set_route(&mut self, group: GroupId, queue_wait: Span) {
-        self.all.values_mut().for_each(|entry| entry.client.set_route(group, queue_wait));
+        self.all.iter_mut().for_each(|(_, entry)| entry.client.set_route(group, queue_wait));
     }
 
     pub fn set_balancer(&mut self, group: GroupId, server: Option<ServerId>) {
-        self.all.values_mut().for_each(|entry| entry.client.set_balancer(group, server));
+        self.all.iter_mut().for_each(|(_, entry)| entry.client.set_balancer(group, server));
     }
 
     /// Takes back the emptied buffer.
@@ -151,13 +153,13 @@ impl Clients {
     }
 
     pub fn stop_workloads(&mut self) {
-        self.all.values_mut().for_each(|entry| entry.workload = None);
+        self.all.iter_mut().for_each(|(_, entry)| entry.workload = None);
     }
 
     /// Drops the pending calls, and the reads for them.
     pub fn forget_calls(&mut self) {
-        self.all.values_mut().for_each(|entry| entry.client.forget_calls());
-        self.readers.values_mut().for_each(|reader| reader.client.forget_operations());
+        self.all.iter_mut().for_each(|(_, entry)| entry.client.forget_calls());
+        self.readers.iter_mut().for_each(|(_, reader)| reader.client.forget_operations());
     }
 
     /// Starts the configured workloads. Returns the time of each one's first operation.

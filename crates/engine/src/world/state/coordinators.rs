@@ -1,6 +1,6 @@
 //! The coordinator's nodes, each of which can crash and restart.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use crate::replication::Coordinator;
 use crate::replication::coordinator::CoordinatorOut;
@@ -25,7 +25,7 @@ struct CoordinatorNode {
 /// All nodes of the coordinator. There may be none if no group is managed.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Coordinators {
-    nodes: BTreeMap<CoordinatorId, CoordinatorNode>,
+    nodes: LiteMap<CoordinatorId, CoordinatorNode>,
     /// A reusable buffer, empty between inputs.
     out: CoordinatorOut,
 }

@@ -1,6 +1,6 @@
 //! All servers of a world, up or down.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use super::server::Server;
 use crate::replication::{Instance, InstanceEffect, Policy};
@@ -9,7 +9,7 @@ use crate::sim::{GroupId, SERVERS_LIMIT, ServerId};
 /// The servers, in the order of their ids.
 #[derive(Clone, Debug)]
 pub(crate) struct Servers {
-    all: BTreeMap<ServerId, Server>,
+    all: LiteMap<ServerId, Server>,
     /// IDs are never reused.
     next: ServerId,
     /// The total bytes written to all disks, including those of removed servers.
@@ -20,7 +20,7 @@ pub(crate) struct Servers {
 
 impl Servers {
     pub fn new() -> Self {
-        Self { all: BTreeMap::new(), next: ServerId(1), written_bytes: 0, effects: Vec::new() }
+        Self { all: LiteMap::new(), next: ServerId(1), written_bytes: 0, effects: Vec::new() }
     }
 
     /// The next server's ID, unless the limit is reached.
@@ -109,7 +109,7 @@ impl Servers {
     }
 
     pub fn set_policy(&mut self, policy: &Policy) {
-        for server in self.all.values_mut() {
+        for (_, server) in &mut self.all {
             server.set_policy(policy);
         }
     }

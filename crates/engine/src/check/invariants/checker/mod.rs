@@ -405,7 +405,7 @@ impl Checker {
         if state.reads_are_void || state.is_forced || !state.is_held_to(Invariant::LeasesHold) {
             return;
         }
-        let Some(((_, latest), current)) = state.primaries.last_key_value() else { return };
+        let Some(((_, latest), current)) = state.primaries.last() else { return };
         let answers = |server: &&ServerId| world.answers_reads_in(**server, group).is_some_and(|epoch| epoch < *latest);
         if let Some(replaced) = state.logs.keys().find(answers) {
             let sentence = format!("{replaced} still serves reads for {group}, although {current} is now the primary");

@@ -1,7 +1,9 @@
 //! The election of a group's primary: the candidates, and the promises received so far.
 
+use litemap::LiteMap;
+
 use crate::replication::mutation::{Mutation, broken};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::replication::{Epoch, Incarnation, Position, Timing};
 use crate::sim::{ServerId, Time};
@@ -45,7 +47,7 @@ pub(super) struct Election {
     epoch: Epoch,
     candidates: Candidates,
     started: Time,
-    promises: BTreeMap<ServerId, (Incarnation, Position)>,
+    promises: LiteMap<ServerId, (Incarnation, Position)>,
     /// The primary that is to be replaced, if there was one.
     old_primary: Option<ServerId>,
     without_candidate: bool,
@@ -55,7 +57,7 @@ pub(super) struct Election {
 
 impl Election {
     pub(super) fn new(epoch: Epoch, candidates: Candidates, old_primary: Option<ServerId>, now: Time) -> Self {
-        let promises = BTreeMap::new();
+        let promises = LiteMap::new();
         Self { epoch, candidates, started: now, promises, old_primary, without_candidate: false, is_deferred: false }
     }
 

@@ -5,7 +5,7 @@
 //! coordinator's clock. The old one then gets no further lease. A slow clock breaks this, as the clock fault
 //! demonstrates.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use crate::sim::{ServerId, Time};
 
@@ -26,7 +26,7 @@ pub(in crate::replication::coordinator) struct LeaseRequest {
 /// The leases that the leader knows of.
 #[derive(Clone, Debug)]
 pub(super) struct Leases {
-    until: BTreeMap<ServerId, Time>,
+    until: LiteMap<ServerId, Time>,
     /// The latest possible expiry of a lease granted by an earlier leader.
     inherited_until: Time,
 }

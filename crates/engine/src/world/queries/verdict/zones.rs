@@ -1,6 +1,8 @@
 //! Which zones a service can't do without. The trial is that of a server, with all servers of the zone killed at once.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+use litemap::LiteMap;
 
 use super::Troubles;
 use super::kills::{EXHAUSTIVE_LIMIT, KillTrials};
@@ -19,12 +21,12 @@ pub(super) struct TriedZones {
 /// The losses of zones that have been tried in one world, for any of its services.
 pub(super) struct ZoneTrials<'a> {
     world: &'a World,
-    troubles: BTreeMap<ZoneId, Troubles>,
+    troubles: LiteMap<ZoneId, Troubles>,
 }
 
 impl<'a> ZoneTrials<'a> {
     pub fn new(world: &'a World) -> Self {
-        Self { world, troubles: BTreeMap::new() }
+        Self { world, troubles: LiteMap::new() }
     }
 
     pub fn tried_zones(&mut self, service: &ServiceDescription, kills: &mut KillTrials<'_>) -> TriedZones {
@@ -53,8 +55,8 @@ impl<'a> ZoneTrials<'a> {
         tried
     }
 
-    fn servers_by_zone(&self, involved: &[ServerId]) -> BTreeMap<ZoneId, Vec<ServerId>> {
-        let mut zones: BTreeMap<ZoneId, Vec<ServerId>> = BTreeMap::new();
+    fn servers_by_zone(&self, involved: &[ServerId]) -> LiteMap<ZoneId, Vec<ServerId>> {
+        let mut zones: LiteMap<ZoneId, Vec<ServerId>> = LiteMap::new();
         for (id, server) in self.world.cluster.servers.iter().filter(|(id, _)| involved.contains(id)) {
             zones.entry(server.zone()).or_default().push(id);
         }
