@@ -1,6 +1,6 @@
 //! Kills servers in a copy of the world. The verdicts on services, both guides and the grader all use this trial.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use super::Troubles;
 use super::calls::Sample;
@@ -57,6 +57,11 @@ pub(super) struct TriedKills {
 }
 
 impl TriedKills {
+    /// The verdict of a service that works now.
+    pub fn verdict(&self) -> ServiceVerdict {
+        if self.has_fatal_kill() { ServiceVerdict::AtRisk } else { ServiceVerdict::Up }
+    }
+
     pub fn has_fatal_kill(&self) -> bool {
         self.single_points.iter().any(|point| point.trouble.verdict == ServiceVerdict::Down)
     }
@@ -65,12 +70,12 @@ impl TriedKills {
 /// The kills that have been tried in one world, for any of its services.
 pub(super) struct KillTrials<'a> {
     world: &'a World,
-    troubles: BTreeMap<ServerId, Troubles>,
+    troubles: LiteMap<ServerId, Troubles>,
 }
 
 impl<'a> KillTrials<'a> {
     pub fn new(world: &'a World) -> Self {
-        Self { world, troubles: BTreeMap::new() }
+        Self { world, troubles: LiteMap::new() }
     }
 
     pub fn tried_kills(&mut self, service: &ServiceDescription) -> TriedKills {

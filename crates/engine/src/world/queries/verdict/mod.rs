@@ -105,6 +105,14 @@ impl World {
         self.rows_of(&[self.describe_service(name)?]).pop()
     }
 
+    /// The verdict in a service's line, without the trials that only its reason and advice need.
+    #[must_use]
+    pub fn service_verdict(&self, name: &str) -> Option<ServiceVerdict> {
+        let service = self.describe_service(name)?;
+        let trouble = self.present_troubles().remove(name);
+        Some(trouble.map_or_else(|| KillTrials::new(self).tried_kills(&service).verdict(), |trouble| trouble.verdict))
+    }
+
     fn services(&self) -> Vec<ServiceDescription> {
         self.service_names().filter_map(|name| self.describe_service(name)).collect()
     }
@@ -163,9 +171,8 @@ impl World {
     ) -> ServiceRow {
         let tried = kills.tried_kills(service);
         let zones = zones.tried_zones(service, kills);
-        let is_at_risk = tried.has_fatal_kill();
-        let verdict = if is_at_risk { ServiceVerdict::AtRisk } else { ServiceVerdict::Up };
-        let advice = if is_at_risk { self.redundancy_plan(service) } else { Vec::new() };
+        let verdict = tried.verdict();
+        let advice = if verdict == ServiceVerdict::AtRisk { self.redundancy_plan(service) } else { Vec::new() };
         let mut sentences = self.working_sentences(service, verdict, &tried, &advice);
         sentences.extend(sentences::zone_consequences(&zones));
         ServiceRow {
