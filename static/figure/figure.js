@@ -304,8 +304,9 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       loading = undefined;
       void unlessLeaving().then(() => console.error(error));
     });
-    const needsStories = this.hasAttribute("scenario") || this.hasAttribute("link");
-    const isLoaded = program && (hasStopped || (await (needsStories ? program.loadStories() : program.loadReader())));
+    const slug = this.getAttribute("scenario");
+    const loadOwnRun = () => (this.hasAttribute("link") ? program.loadStories() : program.loadReader());
+    const isLoaded = program && (hasStopped || (await (slug === null ? loadOwnRun() : program.loadStory(slug))));
     const site = await findingSite;
     await (isLoaded ? parsed() : unlessLeaving());
     if (start !== this.#start) {

@@ -8,6 +8,8 @@ export function mountFront(root: Element): void;
 
 export function loadStories(): Promise<boolean>;
 
+export function loadStory(slug: string): Promise<boolean>;
+
 export function loadReader(): Promise<boolean>;
 
 export function mountHandout(root: Element, link: string, table: boolean, isDark: boolean): Promise<boolean>;

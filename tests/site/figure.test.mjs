@@ -274,7 +274,7 @@ test("the figures of every protocol share one download, and play as they were to
   await other.getByTestId("log-S5").waitFor();
   assert.deepEqual(requested, [...new Set(requested)]);
   // The optimized site has the stories and the stage in parts of their own.
-  const fetched = requested.filter((path) => !/wasm_split|split_stories|split_stage|chunk_/.test(path)).map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
+  const fetched = requested.filter((path) => !/wasm_split|split_parsed|split_protocol|split_stories|split_stage|chunk_/.test(path)).map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
   assert.deepEqual(fetched, ["figure/figure.js", "figure/program.js", "figure/program_bg.wasm", "index.html"]);
   assert.deepEqual(await events(page, "error"), []);
   await close(page);

@@ -26,12 +26,13 @@ async function gatedSite() {
   const figure = '<!doctype html><script type="module" src="figure/figure.js"></script><replicarium-figure scenario="chain"></replicarium-figure>';
   const own = figure.replace(' scenario="chain">', '><script type="application/toml">version = 2</script>');
   const raft = own.replace("version = 2", 'version = 2\nprotocol.name = "raft"');
-  const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/split_": part, "/chunk_": part, "/blog": () => figure, "/own": () => own, "/raft": () => raft, "/": files });
+  const splitBrain = figure.replace("chain", "split-brain");
+  const { origin } = await serve({ "/split-brain": () => splitBrain, "/figure/split_": part, "/figure/chunk_": part, "/split_": part, "/chunk_": part, "/blog": () => figure, "/own": () => own, "/raft": () => raft, "/": files });
   const answerWith = (code) => {
     status = code;
     held.splice(0).forEach((waiting) => answer(waiting));
   };
-  const named = () => requested.flatMap((path) => /split_([a-z]+)/.exec(path)?.[1] ?? []);
+  const named = () => requested.flatMap((path) => /split_([a-z]+(?:_\d)?)/.exec(path)?.[1] ?? []);
   /** Sets one waiting request for a shared chunk aside, and returns the function that fails it. */
   const delayChunk = async () => {
     const isChunk = ([request]) => request.url.includes("chunk_");
@@ -64,6 +65,7 @@ test("the front page plays without any part, and a click waits visibly for its o
   await page.getByTestId("button-S1").click();
   await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
   await until(() => site.named().includes("guide"), "the guide's later steps are prefetched");
+  await until(() => site.named().includes("tasks"), "what a backup needs is prefetched");
 
   await navigate(page, "examples");
   await page.getByTestId("loading").getByRole("progressbar").waitFor();
@@ -71,11 +73,11 @@ test("the front page plays without any part, and a click waits visibly for its o
   await failAndRetry(site, page);
   await page.getByTestId("example-three-copies").waitFor();
   await until(() => site.named().includes("stage"), "the stage is prefetched");
-  assert.deepEqual([...new Set(site.named())], ["guide", "stories", "stage"]);
+  assert.deepEqual([...new Set(site.named())].sort(), ["guide", "stage", "stories", "tasks"]);
   await navigate(page, "open-database");
   await page.getByLabel("synchronous_commit").waitFor();
   await page.getByTestId("server-S1").waitFor();
-  assert.deepEqual([...new Set(site.named())], ["guide", "stories", "stage", "databases"]);
+  assert.deepEqual([...new Set(site.named())].sort(), ["databases", "guide", "stage", "stories", "tasks"]);
   await page.context().close();
 });
 
@@ -86,7 +88,7 @@ test("Share needs only its own part to export the run", options, async () => {
   await page.getByTestId("share").click();
   await failAndRetry(site, page);
   await page.getByTestId("share-file").waitFor();
-  assert.deepEqual([...new Set(site.named())], ["guide", "sharing"]);
+  assert.deepEqual([...new Set(site.named())].sort(), ["guide", "sharing", "tasks"]);
   await page.goto(await page.getByTestId("share-link").inputValue());
   await page.getByRole("dialog").waitFor({ state: "detached" });
   await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
@@ -102,8 +104,8 @@ test("a part that stalls can be tried again", options, async () => {
   await page.context().close();
 });
 
-test("the website needs only the guide, and neither it nor a figure makes more than 20 requests", options, async () => {
-  for (const [address, parts] of [["/#/website", ["guide"]], ["/blog", ["stage", "stories"]]]) {
+test("the website and a built-in figure need neither the reader nor another protocol, and at most 20 requests", options, async () => {
+  for (const [address, parts] of [["/#/website", ["guide"]], ["/split-brain", ["parsed", "stage"]], ["/blog", ["parsed", "protocol_3", "stage"]]]) {
     const site = await gatedSite();
     site.answerWith(200);
     const page = await visit(site.origin + address);
@@ -116,6 +118,23 @@ test("the website needs only the guide, and neither it nor a figure makes more t
     assert.deepEqual(page.complaints, []);
     await page.context().close();
   }
+});
+
+test("a built-in figure plays its variations and links to the lab without the reader", options, async () => {
+  const attributes = 'scenario="split-brain" variation="1" buttons="variations open" site="https://example.org/"';
+  const requested = [];
+  const part = (request, response) => {
+    requested.push(request.url);
+    response.end(files(request.url));
+  };
+  const blog = () => `<!doctype html><script type="module" src="figure/figure.js"></script><replicarium-figure ${attributes}></replicarium-figure>`;
+  const { origin } = await serve({ "/figure/split_": part, "/blog": blog, "/": files });
+  const page = await visit(`${origin}/blog`);
+  await page.getByTestId("server-S1").waitFor();
+  assert.match(await page.locator("replicarium-figure").evaluate((figure) => figure.currentLink()), /r3/);
+  assert.deepEqual(requested.filter((path) => /reader|stories|tasks/.test(path)), []);
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
 });
 
 test("a figure with a scenario of its own gets the reader, but not the built-in stories", options, async () => {

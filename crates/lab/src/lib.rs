@@ -82,7 +82,8 @@ use startup::Startup;
 pub fn mount() {
     // The optimized lab shares its libraries with the front page, which gets these later.
     replicarium_engine::replication::load_protocols();
-    replicarium_session::load_reader_and_judge();
+    replicarium_scenario::load_reader();
+    replicarium_session::load_judge();
     replicarium_stage::interpreter::install();
     // The workshop's worker runs this program too, only for its checks.
     if web_sys::window().is_none() {

@@ -10,6 +10,8 @@ pub mod action;
 mod advice;
 mod demo;
 pub mod dropped;
+#[cfg(feature = "program")]
+mod figure_parts;
 mod free_play;
 mod gallery;
 pub mod history;
@@ -21,6 +23,7 @@ mod pace;
 #[path = "../../../tests/support/parallel.rs"]
 #[cfg(test)]
 mod parallel;
+mod parsed;
 pub mod parts;
 mod player;
 pub mod privacy;

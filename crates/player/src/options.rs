@@ -10,7 +10,7 @@ use replicarium_table::origin::is_before_backup;
 
 use crate::action::Button;
 use crate::run::Run;
-use crate::source::{Source, loaded_stories, varied};
+use crate::source::{Source, loaded_story, varied};
 use replicarium_stage::scene::Topology;
 
 const BUTTONS: [(&str, Button); 22] = [
@@ -211,7 +211,7 @@ struct Sources<'a> {
 
 fn source(sources: Sources<'_>, variation: Option<u64>, seed: Option<u64>) -> Result<Source, String> {
     let scenario = match (sources.slug, sources.link, sources.toml) {
-        (Some(slug), None, None) => (loaded_stories()?.built_in)(slug)?,
+        (Some(slug), None, None) => loaded_story(slug)?,
         (None, None, Some(toml)) => Arc::new(
             Scenario::parse("figure.toml", toml).map_err(|error| format!("The scenario can't be used: {error}"))?,
         ),

@@ -3,11 +3,9 @@
 //! A part is a table of functions. The splitter moves whatever only that table reaches into a file of its own, so the
 //! rest of this crate must use these functions through their table.
 //!
-//! The lower crates are split in the same way. With the engine's feature `on-demand`, only `load_protocols` refers to
-//! the other protocols' handlers, so they arrive with the part that calls it. `load_reader_and_judge` brings the
-//! scenario parser and the checks of expectations. The parser checks a scenario in a scratch world, so a part that
-//! reads a user's scenario needs the protocols too. Using any of these before its part has arrived panics, and the page
-//! reports the panic.
+//! The lower crates are split in the same way. Code arrives with the part that calls its `load_protocols`, `load_reader`
+//! or `load_judge`. The reader checks a scenario in a scratch world, so a part that reads a user's scenario needs the
+//! protocols too. Using a protocol or the judge before its part has arrived panics, and the page reports the panic.
 
 use std::pin::Pin;
 use std::sync::{Once, OnceLock};
@@ -49,6 +47,11 @@ impl<T: Copy> Part<T> {
         }
     }
 
+    /// Takes the table from another part that has brought the same code.
+    pub fn provide(&self, table: T) {
+        self.table.get_or_init(|| table);
+    }
+
     /// Starts the download once, before the part is needed. Whoever needs it reports a failure.
     pub fn prefetch(&'static self) {
         self.prefetched.call_once(|| wasm_bindgen_futures::spawn_local(async { drop(self.load().await) }));
@@ -67,9 +70,10 @@ impl<T: Copy> Part<T> {
     }
 }
 
-/// Makes a part bring what any scenario but the front page's needs.
+/// Makes a part bring the reader of scenarios and the judge of expectations.
 pub(crate) fn with_reader<T>(table: T) -> T {
-    replicarium_session::load_reader_and_judge();
+    replicarium_scenario::load_reader();
+    replicarium_session::load_judge();
     table
 }
 

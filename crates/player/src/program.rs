@@ -6,14 +6,13 @@ use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
 
+use crate::figure_parts;
 use crate::options::Options;
-use crate::parts::{Part, part, with_protocols};
 use crate::player::effect::Report;
 use crate::player::message::{Message, Move, RunMessage, StoryMessage};
-use crate::source::{STORIES, Source};
+use crate::source::Source;
 use crate::view::front::Front;
 use crate::view::handout::HANDOUT;
-use crate::view::player::story::STAGE;
 use crate::view::player::{Input, PlayerView, Props};
 use crate::view::shared_run::SharedRun;
 use crate::view::{save, style};
@@ -39,25 +38,22 @@ pub fn mount_front(root: Element) {
     Renderer::<Front>::with_root(root).render();
 }
 
-/// Downloads what a figure needs if it names a built-in scenario or has a link. Returns whether that has arrived.
+/// Downloads what a figure needs if it has a link. Returns whether that has arrived.
 #[wasm_bindgen(js_name = loadStories)]
 pub async fn load_stories() -> bool {
-    load_with_stage(&STORIES).await
+    figure_parts::load_for_link().await.is_ok()
 }
 
-// The reader checks a scenario in a scratch world, which starts the servers of its protocol.
-part!(READER: Nothing in reader = with_protocols(()));
-type Nothing = ();
+/// Downloads what a figure needs if it names this built-in scenario. Returns whether that has arrived.
+#[wasm_bindgen(js_name = loadStory)]
+pub async fn load_story(slug: String) -> bool {
+    figure_parts::load_for_story(slug.trim()).await.is_ok()
+}
 
 /// Downloads what a figure needs if it has a scenario of its own. Returns whether that has arrived.
 #[wasm_bindgen(js_name = loadReader)]
 pub async fn load_reader() -> bool {
-    load_with_stage(&READER).await
-}
-
-async fn load_with_stage<T: Copy>(part: &Part<T>) -> bool {
-    STAGE.prefetch();
-    part.load().await.is_ok() && STAGE.load().await.is_ok()
+    figure_parts::load_for_text().await.is_ok()
 }
 
 /// Shows the steps of a link as pictures, in an element of a shadow tree. Returns whether their code has arrived.

@@ -14,10 +14,15 @@ pub(crate) struct Selector {
     pub(crate) chosen: usize,
 }
 
+/// Whether a visitor can change its settings, which needs the reader of scenarios.
+pub(crate) fn are_offered(scenario: &Scenario) -> bool {
+    scenario.settings.policy.description().waits_for_quorums()
+}
+
 pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
     let policy = &scenario.settings.policy;
     let protocol = policy.description();
-    if !protocol.waits_for_quorums() {
+    if !are_offered(scenario) {
         return Vec::new();
     }
     let keys = policy.files.key_settings();

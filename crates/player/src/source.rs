@@ -6,10 +6,11 @@ use replicarium_engine::text::quoted;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session, StoredBranches};
 use replicarium_stage::view::diagrams::{self, Diagrams};
-use replicarium_table::opening::{NOT_LOADED, refusal, with_settings};
+use replicarium_table::opening::{NOT_LOADED, refusal};
 use replicarium_table::website::WebsiteGuide;
 
 use crate::gallery::GALLERY;
+use crate::parsed;
 use crate::parts::{part, with_protocols};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -64,15 +65,30 @@ part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
     diagrams: diagrams::ALL,
 }));
 
-/// The part that reads stories. It must be loaded before a link or a built-in scenario is opened.
-pub(crate) fn loaded_stories() -> Result<Stories, String> {
+/// Finds a built-in scenario that runs without the reader.
+type TakeParsed = fn(&str) -> Option<Scenario>;
+
+part!(pub(crate) PARSED_STORIES: TakeParsed in parsed = {
+    replicarium_session::load_judge();
+    |slug| parsed::STORIES.take(slug)
+});
+
+fn loaded_stories() -> Result<Stories, String> {
     STORIES.get().ok_or_else(|| NOT_LOADED.to_owned())
 }
 
-/// The run that a guide's website begins with. A part with the reader of scenarios must be loaded first.
+/// The built-in scenario with this slug, from whichever part has brought it.
+pub(crate) fn loaded_story(slug: &str) -> Result<Arc<Scenario>, String> {
+    match PARSED_STORIES.get().and_then(|take| take(slug)) {
+        Some(scenario) => Ok(Arc::new(scenario)),
+        None => (loaded_stories()?.built_in)(slug),
+    }
+}
+
+/// The run that a guide's website begins with. The guide's part must be loaded first.
 pub(crate) fn website(guide: WebsiteGuide) -> Result<Source, String> {
-    let scenario = with_settings(&Scenario::free_play(), &guide.settings());
-    scenario.map(|scenario| Source::from_scenario(Arc::new(scenario))).map_err(|error| refusal(&error))
+    let scenario = guide.scenario().map_err(|error| refusal(&error))?;
+    Ok(Source::from_scenario(Arc::new(scenario)))
 }
 
 /// The built-in scenario with this slug.

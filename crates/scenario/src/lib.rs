@@ -20,6 +20,8 @@ mod system;
 mod timed_command;
 mod typed_input;
 mod validation;
+#[doc(hidden)]
+pub mod website;
 mod writer;
 
 use std::collections::BTreeSet;
@@ -35,8 +37,8 @@ pub use limits::{
     RATE_LIMIT_PER_SECOND, RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, SERVICES_LIMIT, STEP_CONDITIONS_LIMIT,
     STEP_TEXT_LIMIT_CHARACTERS, STEPS_LIMIT, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRIES_LIMIT,
 };
-pub use on_demand::load_reader;
 use on_demand::reader;
+pub use on_demand::{ParsedScenarios, load_reader};
 pub use presentation::{Presentation, ScenarioView};
 use replicarium_engine::client::{WORKLOAD_FILES_LIMIT, workload_file_name};
 use replicarium_engine::notation::Names;
@@ -80,8 +82,8 @@ pub const SCENARIO_VERSION: u32 = 2;
 
 /// A scenario: a run's initial state, its planned commands, and its expected outcome.
 ///
-/// Serde stores it as data, which runs without the parser. That form is for one release, and needs a self-describing
-/// format. A scenario with a `[system]` can only be stored as its text.
+/// Serde stores it as data, which runs without the parser. That form is for one release. A scenario with a `[system]` can
+/// only be stored as its text.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Scenario {
     /// Its short name in links and on the command line: the file's name without folder and extension.

@@ -12,7 +12,7 @@ mod session;
 pub use session::HEADLESS_TITLE;
 pub use session::InterpreterTimeouts;
 pub use session::RunInput;
-pub use session::load_reader_and_judge;
+pub use session::load_judge;
 pub use session::{
     Anomaly, BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,

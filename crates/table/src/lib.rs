@@ -36,7 +36,8 @@ pub mod verdicts;
 pub mod view;
 pub mod visitors;
 pub mod wait;
-pub mod website;
+
+pub use replicarium_scenario::website;
 
 pub use model::{FILES_LIMIT, Overview, SERVERS_LIMIT, Table, UndoState, has_room, summary};
 pub use origin::is_free_play;

@@ -64,6 +64,8 @@ impl LintToolchain {
         ] {
             cargo.env(variable, self.program(name));
         }
+        // The player's build script runs the engine only for a moment.
+        cargo.args(["--config", "profile.dev.package.replicarium-engine.opt-level=0"]);
         cargo.env("CLIPPY_ARGS", "-Dwarnings").env("RUSTDOCFLAGS", "-Dwarnings");
         if !self.is_default {
             cargo.env("RUSTUP_TOOLCHAIN", VERSION).env("CARGO_TARGET_DIR", project.target().join("lints"));

@@ -95,7 +95,7 @@ pub use protocols::solution;
 pub use protocols::student;
 pub use protocols::{chain, erasure, multi_primary, one_copy, primary_replica, quorum, raft, script, service};
 pub use redundancy::Redundancy;
-pub use registry::{IS_SPLIT, load_protocols};
+pub use registry::{IS_SPLIT, load_protocol, load_protocols};
 pub use registry::{
     Input, Instance, InstanceEffect, PeerMessage, Policy, PolicyChange, PolicyForm, PolicyRemedy, ProtocolFact,
     ProtocolForm, ProtocolKind, ProtocolTimer, ProtocolWord,

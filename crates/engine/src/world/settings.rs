@@ -139,17 +139,16 @@ impl WorldSettings {
         self.protocols_in_use().any(ProtocolKind::needs_interpreter)
     }
 
-    /// Another name for [`Self::needs_interpreter`].
-    #[must_use]
-    pub fn runs_user_code(&self) -> bool {
-        self.needs_interpreter()
-    }
-
     /// Whether a page is still downloading something that a world with these settings needs.
     #[must_use]
     pub fn awaits_download(&self) -> bool {
-        (self.needs_interpreter() && interpreter::is_being_downloaded())
-            || !self.protocols_in_use().all(ProtocolKind::is_loaded)
+        (self.needs_interpreter() && interpreter::is_being_downloaded()) || self.missing_protocol().is_some()
+    }
+
+    /// A protocol in use that a split program has not loaded yet.
+    #[must_use]
+    pub fn missing_protocol(&self) -> Option<ProtocolKind> {
+        self.protocols_in_use().find(|protocol| !protocol.is_loaded())
     }
 
     /// The server on which a node of the coordinator runs, unless it is outside all zones.

@@ -36,10 +36,11 @@ use self::opener::{Opener, Purpose};
 use self::response::{Outcome, Response};
 use self::search::Search;
 use self::story::{MakeTable, Narration, Story};
-use self::task::{Decision, Task, Tasks};
+use self::task::{Decide, Decision, Task};
 use self::turn::Turn;
 use crate::action::Action;
 use crate::free_play::FreePlay;
+use crate::free_play::guide::LaterSteps;
 use crate::free_play::saved::{Record, Saved};
 use crate::history::Judge;
 use crate::options::Options;
@@ -54,7 +55,8 @@ pub(crate) struct Environment {
     pub(crate) is_covered: bool,
     /// Begins a slice of time. The result says whether any of it is left.
     pub(crate) time_slice: fn() -> Box<dyn FnMut() -> bool>,
-    pub(crate) tasks: Option<Tasks>,
+    pub(crate) later_steps: Option<LaterSteps>,
+    pub(crate) decide: Option<Decide>,
     pub(crate) begin_attack: Option<BeginAttack>,
     pub(crate) narration: Option<Narration>,
     pub(crate) make_table: Option<MakeTable>,
@@ -136,11 +138,14 @@ impl Player {
     }
 
     pub(crate) fn awaits_tasks(&self) -> bool {
-        let is_needed = self.awaited.is_some()
-            || matches!(self.dialog, Some(Dialog::Sheet(_)))
+        self.awaited.is_some() && self.environment.decide.is_none()
+    }
+
+    pub(crate) fn awaits_guide(&self) -> bool {
+        let is_needed = matches!(self.dialog, Some(Dialog::Sheet(_)))
             || self.mode.table().is_some_and(|table| table.grid.needs_further_views())
             || self.mode.free_play().is_some_and(FreePlay::lacks_later_steps);
-        is_needed && self.environment.tasks.is_none()
+        is_needed && self.environment.later_steps.is_none()
     }
 
     /// Whether it wants the next [`Message::Run(RunMessage::Frame)`].
@@ -435,15 +440,15 @@ impl Player {
         if self.environment.narration.is_some() && self.opener.as_ref().is_some_and(Opener::is_open) {
             self.continue_opening();
         }
-        let Some(tasks) = self.environment.tasks else { return };
-        if let Mode::FreePlay(free_play) = &mut self.mode {
-            free_play.set_later_steps(tasks.steps);
+        if let (Some(steps), Mode::FreePlay(free_play)) = (self.environment.later_steps, &mut self.mode) {
+            free_play.set_later_steps(steps);
         }
-        if !self.is_covered()
+        if let Some(decide) = self.environment.decide
+            && !self.is_covered()
             && let Some(session) = self.mode.session()
             && let Some(task) = self.awaited.take()
         {
-            let decision = (tasks.decide)(task, session);
+            let decision = decide(task, session);
             self.catch_up();
             let outcome = decision.and_then(|decision| self.carry_out(decision));
             self.respond(outcome);

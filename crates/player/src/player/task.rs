@@ -1,4 +1,4 @@
-//! What the visitor can ask for once the guide's later steps have been downloaded. Each decision reads only the world.
+//! What the visitor can ask for once its part has been downloaded. Each decision reads only the world.
 
 use replicarium_engine::sim::FileId;
 use replicarium_session::Session;
@@ -10,10 +10,10 @@ use replicarium_table::trial::Trial;
 
 use super::dialog::Sheet;
 use crate::free_play::ack_trial::AckTrial;
-use crate::free_play::guide::{LaterSteps, acks, later, pairs};
+use crate::free_play::guide::{acks, pairs};
 
 #[derive(Clone, Debug)]
-pub(super) enum Task {
+pub(crate) enum Task {
     /// Makes a backup, after asking if the old one has the last copy of a file.
     BackUp,
     ReplaceBackup,
@@ -25,7 +25,7 @@ pub(super) enum Task {
     CompareAcks,
 }
 
-pub(super) enum Decision {
+pub(crate) enum Decision {
     Show(Sheet),
     PlayTrials(Vec<Trial>),
     PlayAcks(Box<AckTrial>),
@@ -36,15 +36,9 @@ pub(super) enum Decision {
     ContinueIn(Box<Session>),
 }
 
-#[derive(Clone, Copy)]
-pub(crate) struct Tasks {
-    pub(super) steps: LaterSteps,
-    pub(super) decide: fn(Task, &Session) -> Result<Decision, String>,
-}
+pub(crate) type Decide = fn(Task, &Session) -> Result<Decision, String>;
 
-pub(crate) const TASKS: Tasks = Tasks { steps: later::STEPS, decide };
-
-fn decide(task: Task, session: &Session) -> Result<Decision, String> {
+pub(crate) fn decide(task: Task, session: &Session) -> Result<Decision, String> {
     let task = match task {
         Task::TryPairs => return Ok(Decision::PlayTrials(pairs::try_all(session))),
         Task::CompareAcks => return Ok(Decision::PlayAcks(Box::new(acks::compare(session)?))),

@@ -113,7 +113,8 @@ type Judge = fn(&Session, &Expectation, &mut Tallies<'_>) -> ExpectationResult;
 /// A split Wasm program leaves [`judge`] out of its first download.
 static JUDGE: OnceLock<Judge> = OnceLock::new();
 
-pub(super) fn load_judge() {
+/// Lets a split Wasm program check expectations.
+pub fn load_judge() {
     JUDGE.get_or_init(|| judge);
 }
 

@@ -50,7 +50,7 @@ pub use address::SharedAddress;
 pub use anomaly::Anomaly;
 pub use events::{EventIter, EventList, Subject};
 pub use expectation_text::rounded_time;
-pub use expectations::{ExpectationResult, Fulfilment};
+pub use expectations::{ExpectationResult, Fulfilment, load_judge};
 pub use history::{HistoryRecorder, JudgedHistory};
 pub use interpreter_timeout::InterpreterTimeouts;
 pub use link::{LINK_LIMIT_CHARACTERS, LinkError, LinkSource, STAND_IN_ABOVE_BYTES, rewrite_link};
@@ -82,13 +82,6 @@ const LIMIT_CHECK_INTERVAL: Span = Span::from_millis(1_000);
 
 /// Worlds are saved only at multiples of this interval.
 const SAVE_INTERVAL: Span = Span::from_millis(20);
-
-/// Gives a split Wasm program what any scenario but the front page's needs: the reader of scenarios and the judge of
-/// expectations.
-pub fn load_reader_and_judge() {
-    replicarium_scenario::load_reader();
-    expectations::load_judge();
-}
 
 /// Commands with the same time are applied in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

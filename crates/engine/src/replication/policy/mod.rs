@@ -120,13 +120,13 @@ pub struct ControlPolicy {
     pub suspicion_quorum: usize,
     /// Whether [`Self::repairs_at_once`] also limits the repairs of adjustable files when it has its default value. Any
     /// other value always does.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    #[serde(default)]
     pub limits_all_repairs: bool,
     /// Whether a replica that answers also leaves the in-sync set once it has lacked an update for too long.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    #[serde(default)]
     pub drop_lagging: bool,
     /// How long unsynced writes wait in the process before they go to the page cache. With `None` they stay there.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub write_out_after: Option<Span>,
 }
 

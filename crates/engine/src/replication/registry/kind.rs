@@ -321,12 +321,6 @@ impl ProtocolKind {
         self.write_order() == WriteOrder::Unknown
     }
 
-    /// Another name for [`Self::needs_interpreter`].
-    #[must_use]
-    pub fn runs_user_code(self) -> bool {
-        self.needs_interpreter()
-    }
-
     /// The protocols that have settings, with their keywords.
     pub fn with_rules() -> impl Iterator<Item = (&'static str, Self)> {
         let files = Self::file_words().filter_map(|word| Some((word, Self::for_files(word)?)));

@@ -42,6 +42,6 @@ pub use form::{PolicyForm, ProtocolForm, ProtocolWord};
 pub use input::{Input, InstanceEffect};
 pub use instance::Instance;
 use member::Step;
-pub use on_demand::{IS_SPLIT, load_protocols};
+pub use on_demand::{IS_SPLIT, load_protocol, load_protocols};
 pub use policy::{Policy, PolicyChange, PolicyRemedy, ProtocolKind};
 pub use types::{PeerMessage, ProtocolFact, ProtocolTimer};

@@ -392,7 +392,13 @@ impl RandomVisitor {
         if self.below(20) == 0 {
             self.pressed.insert("reload");
             // The parts arrive after the next action.
-            self.tab.reload(Environment { tasks: None, begin_attack: None, narration: None, ..LOADED })?;
+            self.tab.reload(Environment {
+                later_steps: None,
+                decide: None,
+                begin_attack: None,
+                narration: None,
+                ..LOADED
+            })?;
         } else if self.below(12) == 0 {
             self.revisit()?;
         }

@@ -26,7 +26,7 @@ use crate::player::effect::{Effect, Report, StoryRun};
 use crate::player::message::{FreePlayMessage, Message, RunMessage};
 use crate::player::mode::Mode;
 use crate::player::story::NARRATION;
-use crate::player::task::TASKS;
+use crate::player::task;
 use crate::player::{Environment, Player};
 use crate::search::attack;
 use crate::source::{self, STORIES, Source};
@@ -39,7 +39,8 @@ pub(super) const LOADED: Environment = Environment {
     reduces_motion: false,
     is_covered: false,
     time_slice: || Box::new(|| true),
-    tasks: Some(TASKS),
+    later_steps: Some(crate::free_play::guide::later::STEPS),
+    decide: Some(task::decide),
     // A full search is slow, and its first trials are the likeliest to lose a write.
     begin_attack: Some(|session, order| attack::begin(session, order, 3)),
     narration: Some(NARRATION),

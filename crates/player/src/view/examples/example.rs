@@ -4,7 +4,6 @@ use std::sync::{Arc, LazyLock};
 
 use replicarium_engine::sim::Span;
 use replicarium_scenario::Scenario;
-use replicarium_table::opening::with_settings;
 use replicarium_table::website::WebsiteGuide;
 
 use crate::gallery::{GALLERY, is_guide};
@@ -13,9 +12,8 @@ use crate::view::thumbnail::ShownMoment;
 /// The website has no story, so its picture shows the first visitors.
 const WEBSITE_MOMENT: ShownMoment = ShownMoment::At(Span::from_millis(300));
 
-static GUIDE_SCENARIOS: LazyLock<[Option<Arc<Scenario>>; 2]> = LazyLock::new(|| {
-    WebsiteGuide::ALL.map(|guide| with_settings(&Scenario::free_play(), &guide.settings()).ok().map(Arc::new))
-});
+static GUIDE_SCENARIOS: LazyLock<[Option<Arc<Scenario>>; 2]> =
+    LazyLock::new(|| WebsiteGuide::ALL.map(|guide| guide.scenario().ok().map(Arc::new)));
 
 #[derive(Clone, Copy)]
 pub(super) struct Example {

@@ -104,7 +104,8 @@ fn environment(props: &Props) -> Environment {
         reduces_motion: view::media::prefers_reduced_motion(),
         is_covered: props.is_covered,
         time_slice: || Box::new(time_slice()),
-        tasks: sheets::GUIDE.get().map(|part| part.tasks),
+        later_steps: sheets::GUIDE.get().map(|part| part.steps),
+        decide: sheets::TASKS.get(),
         begin_attack: dialogs::ANALYSES.get().map(|part| part.begin_attack),
         narration: STAGE.get().map(|part| part.narration),
         make_table: TABLES.get(),
@@ -223,6 +224,7 @@ impl Component for PlayerView {
         // The guide's later steps arrive while the visitor reads what the first action has done.
         if ctx.props().run.read(|player| player.mode().free_play().is_some_and(has_acted)) == Some(true) {
             sheets::GUIDE.prefetch();
+            sheets::TASKS.prefetch();
         }
         self.focus.restore(self.nodes.root.cast().filter(|_| !is_first), &[free_play::CAPTION]);
         if let Some(part) = STAGE.get() {
@@ -249,7 +251,11 @@ fn content(screen: &Screen<'_>, stage: &Stage) -> Html {
         <>
             <>{ shown }</>
             if player.awaits_narration() { <div class="awaited">{ screen.wait_for(&STAGE) }</div> }
-            if player.awaits_tasks() { <div class="awaited">{ screen.wait_for(&sheets::GUIDE) }</div> }
+            if player.awaits_guide() {
+                <div class="awaited">{ screen.wait_for(&sheets::GUIDE) }</div>
+            } else if player.awaits_tasks() {
+                <div class="awaited">{ screen.wait_for(&sheets::TASKS) }</div>
+            }
             if player.awaits_attacker() { <div class="awaited">{ screen.wait_for(&dialogs::ANALYSES) }</div> }
             <>{ dialogs::draw(screen) }</>
         </>

@@ -7,24 +7,32 @@ use replicarium_table::website::WebsiteGuide;
 use yew::prelude::*;
 
 use super::screen::Screen;
-use crate::free_play::guide::Topic;
+use crate::free_play::guide::{LaterSteps, Topic, later};
+use crate::parsed;
 use crate::parts::part;
 use crate::player::dialog::Sheet;
 use crate::player::message::Control;
-use crate::player::task::{TASKS, Tasks};
+use crate::player::task::{self, Decide};
 use crate::view::{backup_question, overwrite_question};
 
 #[derive(Clone, Copy)]
 pub(crate) struct GuidePart {
-    pub(super) tasks: Tasks,
+    pub(super) steps: LaterSteps,
     pub(super) draw: fn(&Screen<'_>, &Sheet) -> Html,
     pub(super) services: ServiceViews,
 }
 
 part!(pub(crate) GUIDE: GuidePart in guide = {
-    // Free play needs the reader for the website and for a backup, but judges no expectations.
+    for guide in WebsiteGuide::ALL {
+        parsed::GUIDES.take(guide.slug());
+    }
+    GuidePart { steps: later::STEPS, draw, services: SERVICE_VIEWS }
+});
+
+part!(pub(super) TASKS: Decide in tasks = {
+    // A backup and a new design change the scenario's settings.
     replicarium_scenario::load_reader();
-    GuidePart { tasks: TASKS, draw, services: SERVICE_VIEWS }
+    task::decide
 });
 
 pub(super) fn title(sheet: &Sheet) -> &'static str {

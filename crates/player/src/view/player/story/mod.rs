@@ -57,7 +57,7 @@ part!(pub(crate) STAGE: StagePart in stage = with_styles(StagePart {
     drop_message,
 }));
 part!(pub(super) TABLES: MakeTable in tables = |run| Overview::for_story(run).table);
-part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
+part!(pub(crate) DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
 
 fn drop_message(stage: &Stage, run: &Run, click: Option<Point>) -> Option<Action> {
     match click {

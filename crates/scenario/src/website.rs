@@ -1,7 +1,10 @@
 //! The website's numbers and its scenarios.
 
+#![allow(clippy::must_use_candidate, reason = "only the pages use it")]
+
 use replicarium_engine::sim::Span;
-use replicarium_scenario::Override;
+
+use crate::{Override, Scenario, ScenarioError};
 
 /// The name of the service that the table adds.
 pub const WEBSITE: &str = "website";
@@ -41,6 +44,15 @@ impl WebsiteGuide {
 
     pub fn from_slug(slug: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|guide| guide.slug() == slug)
+    }
+
+    /// The scenario that it begins with.
+    ///
+    /// # Errors
+    /// If a split program has neither the reader nor this scenario as data.
+    pub fn scenario(self) -> Result<Scenario, ScenarioError> {
+        let front_page = Scenario::free_play();
+        Scenario::parse_with(&front_page.file_name(), &front_page.source, &self.settings())
     }
 
     /// What turns the front page's scenario into this guide's.
