@@ -178,7 +178,7 @@ export class Record {
     return [this.#report ?? this.#before, this.#unmerged, this.#floor].reduce(higher);
   }
 
-  /** Whether the tries and submissions are known. Only the page can work them out for a text of release 3faa378b. */
+  /** Whether the tries and submissions are known. Only the page can work them out for a text that was stored without its summary. */
   get hasSummary() {
     return this.hasReport || this.#summary !== null || this.#progress === NOTHING_DONE;
   }

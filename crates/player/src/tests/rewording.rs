@@ -66,7 +66,7 @@ fn reopened(session: &Session) -> Session {
     Branches::from_bytes(&source::saved(session)).unwrap().session().clone()
 }
 
-/// The browser's local storage, as 3faa378b left it.
+/// The browser's local storage, from the frozen fixtures.
 fn released_storage() -> serde_json::Map<String, serde_json::Value> {
     let text = include_str!("../../../../tests/fixtures/released/3faa378b/browser-storage.json");
     serde_json::from_str::<serde_json::Value>(text).unwrap()["localStorage"].as_object().unwrap().clone()
