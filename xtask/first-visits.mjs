@@ -15,7 +15,7 @@ const VISITS = [
   {
     name: "front page",
     path: "",
-    kilobytes: 1_050,
+    kilobytes: 900,
     async answer(page) {
       await page.locator("#placeholder [data-for=button-S1]").click();
       await page.locator("#placeholder [data-for=caption]").getByText("draft.txt is lost").waitFor();
@@ -25,12 +25,12 @@ const VISITS = [
       await page.locator("#front").getByTestId("caption").getByText("draft.txt is lost").waitFor();
     },
   },
-  { name: "website", path: "#/website", kilobytes: 1_250, use: (page) => page.getByTestId("service-website").waitFor() },
-  { name: "figure of split-brain", path: "blog.html", kilobytes: 1_600, use: (page) => page.getByTestId("server-S1").waitFor() },
+  { name: "website", path: "#/website", kilobytes: 1_050, use: (page) => page.getByTestId("service-website").waitFor() },
+  { name: "figure of split-brain", path: "blog.html", kilobytes: 1_300, use: (page) => page.getByTestId("server-S1").waitFor() },
   {
     name: "course map and first lesson",
     path: "?lab#/course",
-    kilobytes: 2_100,
+    kilobytes: 1_700,
     async use(page) {
       await page.getByTestId("course-go-on").click();
       await page.locator(".lesson-stage").getByTestId("server-S1").waitFor();

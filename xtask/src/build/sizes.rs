@@ -22,7 +22,7 @@ struct Download {
 const FRONT_PAGE: [Download; 3] = [
     Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_275_000 },
     Download {
-        name: "figure of a built-in scenario",
+        name: "figure of a link",
         paths: &[
             "figure/figure.js",
             "figure/program-",
