@@ -1,5 +1,7 @@
 //! The ring: balance, zones, and what moves when servers come and go.
 
+use std::collections::BTreeMap;
+
 use std::collections::BTreeSet;
 
 use super::*;
