@@ -19,7 +19,7 @@ where
     P::Message: Summary,
 {
     let named = || membership(7, &[S1, S2, S3], &[]);
-    let since = |start| [(S1, Incarnation { disk: 1, start })].into();
+    let since = |start| [(S1, Incarnation { disk: 1, start })].into_iter().collect();
     for (directive, expected, leads, follows) in [
         (named(), asks, true, 7),
         (Membership { incarnations: since(1), ..named() }, asks, true, 7),
