@@ -225,6 +225,8 @@ impl FileRow {
             let quorum = contract.fewest_holders(OperationOptions::default(), row.placed.len());
             row.status = match row.holders.len() {
                 _ if !entry.is_reachable => Status::Unavailable,
+                // A failover has lost a write that the restore has nothing to do with.
+                0 if row.primary.is_some() => Status::WriteLost,
                 0 | 1 => Status::AtRisk,
                 holders if holders <= quorum && !row.protocol.has_appointed_leader() => Status::AtRisk,
                 _ => Status::Safe,
