@@ -23,14 +23,23 @@ pub struct Presentation {
 }
 
 /// A view of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename_all = "lowercase"))]
 pub enum ScenarioView {
     /// Every file on every server.
     Table,
     /// The protocol's mechanism.
     Stage,
+}
+
+/// A derived one would write the variant's number in a binary format, where the word is read.
+impl serde::Serialize for ScenarioView {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(match self {
+            Self::Table => "table",
+            Self::Stage => "stage",
+        })
+    }
 }
 
 impl<'de> Deserialize<'de> for ScenarioView {
