@@ -304,9 +304,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       loading = undefined;
       void unlessLeaving().then(() => console.error(error));
     });
-    const slug = this.getAttribute("scenario");
-    const loadOwnRun = () => (this.hasAttribute("link") ? program.loadStories() : program.loadReader());
-    const isLoaded = program && (hasStopped || (await (slug === null ? loadOwnRun() : program.loadStory(slug))));
+    const isLoaded = program && (hasStopped || (await program.loadFigure(this.getAttribute("scenario"), this.hasAttribute("link"))));
     const site = await findingSite;
     await (isLoaded ? parsed() : unlessLeaving());
     if (start !== this.#start) {

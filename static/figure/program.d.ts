@@ -6,11 +6,7 @@ export function onPanic(report: () => void): void;
 
 export function mountFront(root: Element): void;
 
-export function loadStories(): Promise<boolean>;
-
-export function loadStory(slug: string): Promise<boolean>;
-
-export function loadReader(): Promise<boolean>;
+export function loadFigure(slug: string | null, hasLink: boolean): Promise<boolean>;
 
 export function mountHandout(root: Element, link: string, table: boolean, isDark: boolean): Promise<boolean>;
 

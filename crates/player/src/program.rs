@@ -38,28 +38,21 @@ pub fn mount_front(root: Element) {
     Renderer::<Front>::with_root(root).render();
 }
 
-/// Downloads what a figure needs if it has a link. Returns whether that has arrived.
-#[wasm_bindgen(js_name = loadStories)]
-pub async fn load_stories() -> bool {
-    figure_parts::load_for_link().await.is_ok()
-}
-
-/// Downloads what a figure needs if it names this built-in scenario. Returns whether that has arrived.
-#[wasm_bindgen(js_name = loadStory)]
-pub async fn load_story(slug: String) -> bool {
-    figure_parts::load_for_story(slug.trim()).await.is_ok()
-}
-
-/// Downloads what a figure needs if it has a scenario of its own. Returns whether that has arrived.
-#[wasm_bindgen(js_name = loadReader)]
-pub async fn load_reader() -> bool {
-    figure_parts::load_for_text().await.is_ok()
+/// Downloads what a figure needs for a built-in scenario, a link, or else a text. Returns whether that has arrived.
+#[wasm_bindgen(js_name = loadFigure)]
+pub async fn load_figure(slug: Option<String>, has_link: bool) -> bool {
+    match slug {
+        Some(slug) => figure_parts::load_for_story(slug.trim()).await,
+        None if has_link => figure_parts::load_for_link().await,
+        None => figure_parts::load_for_text().await,
+    }
+    .is_ok()
 }
 
 /// Shows the steps of a link as pictures, in an element of a shadow tree. Returns whether their code has arrived.
 #[wasm_bindgen(js_name = mountHandout)]
 pub async fn mount_handout(root: Element, link: String, table: bool, is_dark: bool) -> bool {
-    if !load_stories().await {
+    if figure_parts::load_for_link().await.is_err() {
         return false;
     }
     let Ok(handout) = HANDOUT.load().await else { return false };

@@ -50,6 +50,10 @@ struct Entry<'a> {
 
 impl ParsedScenarios {
     /// The bytes of the built-in scenarios, each with its variations. Those that only suit the reader are left out.
+    ///
+    /// # Panics
+    /// If one of them is invalid.
+    #[must_use]
     pub fn encode_stories() -> Vec<u8> {
         let stories = Scenario::all().iter().filter(|story| !needs_reader(story));
         encode(stories.map(|story| {
@@ -59,6 +63,10 @@ impl ParsedScenarios {
     }
 
     /// The bytes of the scenarios that the guides with a website begin with.
+    ///
+    /// # Panics
+    /// If one of them is invalid.
+    #[must_use]
     pub fn encode_guides() -> Vec<u8> {
         let guides = crate::website::WebsiteGuide::ALL.into_iter();
         encode(guides.map(|guide| (guide.slug(), vec![guide.scenario().expect("a test plays each")])))
