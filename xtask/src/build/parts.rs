@@ -14,7 +14,7 @@ use crate::system::process::{command, run};
 const LOADER: &str = "__wasm_split.js";
 
 /// Below this size, a request takes longer than the download.
-const SMALL_CHUNK_BYTES: usize = 24_000;
+const SMALL_CHUNK_BYTES: usize = 26_000;
 /// A Wasm module without code, which has each small chunk as a custom section.
 const BUNDLE: &str = "chunk_small.wasm";
 

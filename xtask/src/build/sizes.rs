@@ -20,7 +20,7 @@ struct Download {
 }
 
 const FRONT_PAGE: [Download; 3] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_275_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_260_000 },
     Download {
         name: "figure of a link",
         paths: &[
@@ -36,7 +36,7 @@ const FRONT_PAGE: [Download; 3] = [
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 1_955_000,
+        budget: 2_060_000,
     },
 ];
 
