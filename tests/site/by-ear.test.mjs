@@ -15,12 +15,19 @@ function listen() {
   const ear = (globalThis.ear = { heard: [], removed: [], focused });
   const texts = new WeakMap();
   let last, pressed;
-  addEventListener("keydown", () => (pressed = focused()), true);
-  setInterval(() => {
+  const followFocus = () => {
     if (last && !last.isConnected && last !== pressed) {
       ear.removed.push(last.outerHTML);
     }
     last = focused();
+  };
+  // On a busy machine, the focus can move and a key can be pressed between two ticks of the timer.
+  addEventListener("keydown", () => {
+    followFocus();
+    pressed = last;
+  }, true);
+  setInterval(() => {
+    followFocus();
     for (const region of roots().flatMap((root) => [...root.querySelectorAll("[aria-live=polite]")])) {
       const spoken = region.querySelector("[data-testid=announcement] > p, :scope[data-testid=pause] > p") ?? region;
       const text = spoken.textContent.replaceAll("\u00a0", " ").trim();

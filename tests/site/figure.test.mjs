@@ -273,8 +273,8 @@ test("the figures of every protocol share one download, and play as they were to
   }, await linkOf(playing));
   await other.getByTestId("log-S5").waitFor();
   assert.deepEqual(requested, [...new Set(requested)]);
-  // The optimized site has the stories and the stage in parts of their own.
-  const fetched = requested.filter((path) => !/wasm_split|split_parsed|split_protocol|split_stories|split_stage|chunk_/.test(path)).map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
+  // The optimized site has the stories, their protocols and the stage in parts. Those with settings need the reader.
+  const fetched = requested.filter((path) => !/wasm_split|split_(parsed|protocol|reader|diagrams|stories|stage)|chunk_/.test(path)).map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
   assert.deepEqual(fetched, ["figure/figure.js", "figure/program.js", "figure/program_bg.wasm", "index.html"]);
   assert.deepEqual(await events(page, "error"), []);
   await close(page);
