@@ -85,7 +85,7 @@ impl Announcer {
             sentences.push(self.prompt.clone());
         }
         if !sentences.is_empty() {
-            self.text = sentences.join(" ");
+            self.text = grid.names.apply(sentences.join(" "));
             self.count += 1;
         }
     }

@@ -112,6 +112,15 @@ fn names_change_nothing_else_and_survive_a_reload() {
 }
 
 #[test]
+fn a_screen_reader_hears_a_servers_name() {
+    let mut visitor = in_two_zones();
+    visitor.redesign(Redesign::NameServer(S2, "db-west".to_owned())).unwrap();
+    visitor.press(Command::Kill { server: S2 });
+    let heard = visitor.free_play().announcer().text();
+    assert!(heard.contains("db-west") && !heard.contains("S2"), "{heard}");
+}
+
+#[test]
 fn another_design_resumes_just_before_the_last_fault() {
     let mut visitor = Visitor::after_opening();
     visitor.write("mine.txt");
