@@ -1,4 +1,4 @@
-//! Which tests run at which level. `docs/contributing/testing.md` describes the levels.
+//! Which tests run at which level. `tests/README.md` describes the levels.
 
 use anyhow::{Result, ensure};
 

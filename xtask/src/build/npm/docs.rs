@@ -59,8 +59,8 @@ mod tests {
         copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs"), docs.path()).unwrap();
         assert!(files::read_text(&docs.path().join("play/lab.md")).unwrap().contains("](../pictures/lab.webp)"));
         assert!(docs.path().join("pictures/lab.webp").is_file());
-        let page = files::read_text(&docs.path().join("contributing/testing.md")).unwrap();
-        assert!(page.contains("](../reference/compatibility.md)") && !page.contains("](../../tests/"));
+        let page = files::read_text(&docs.path().join("teaching/course.md")).unwrap();
+        assert!(page.contains("](exercises.md)") && !page.contains("](../../tests/"));
     }
 
     #[test]
