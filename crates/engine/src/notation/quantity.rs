@@ -246,7 +246,8 @@ pub fn span(text: &str) -> Option<Span> {
 pub fn shown(span: Span) -> String {
     let us = span.as_micros();
     let (whole, thousandths, unit) = match us {
-        0..1_000 => return format!("{us} us"),
+        0 => return "0 s".to_owned(),
+        1..1_000 => return format!("{us} us"),
         1_000..1_000_000 => (us / 1_000, us % 1_000, "ms"),
         _ => (us / 1_000_000, us / 1_000 % 1_000, "s"),
     };
@@ -325,6 +326,12 @@ mod tests {
             assert_eq!(span(wrong), None, "{wrong}");
         }
         assert_eq!(offset_us("-20 ms"), Some(-20_000));
+    }
+
+    #[test]
+    fn a_time_is_shown_in_its_largest_unit_and_zero_in_seconds() {
+        let times = [0, 300, 1_500, 2_000_000].map(|micros| shown(Span::from_micros(micros)));
+        assert_eq!(times, ["0 s", "300 us", "1.5 ms", "2 s"]);
     }
 
     #[test]

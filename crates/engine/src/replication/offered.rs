@@ -115,7 +115,7 @@ pub const TIMES: Values = &[
 
 /// Short durations of an operation.
 pub const SHORT_TIMES: Values = &[
-    ("0 ms", "no time"),
+    ("0 s", "no time"),
     ("1 ms", "1 ms"),
     ("5 ms", "5 ms"),
     ("20 ms", "20 ms"),

@@ -2,7 +2,6 @@
 
 use replicarium_course::Question;
 use replicarium_engine::sim::Span;
-use replicarium_scenario::exact_span;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -62,11 +61,6 @@ pub(crate) fn form(
             }
         </form>
     }
-}
-
-/// A moment as an answer. The timeline starts at 0 ms, which the exact notation calls 0 us.
-pub(crate) fn moment_answer(at: Span) -> String {
-    if at == Span::ZERO { "0 ms".to_owned() } else { exact_span(at) }
 }
 
 /// The learner selects a moment by seeking to it.

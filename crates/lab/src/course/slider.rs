@@ -11,8 +11,7 @@ pub(crate) fn draw(label: &str, now: Span, end: Span, seek: &Callback<Span>) -> 
     let oninput = seek.reform(|event: InputEvent| {
         Span::from_millis(event.target_unchecked_into::<HtmlInputElement>().value().parse().unwrap_or(0))
     });
-    let whole = Span::from_millis(now.as_micros() / 1_000);
-    let shown = if whole == Span::ZERO { "0 ms".to_owned() } else { shown_span(whole) };
+    let shown = shown_span(Span::from_millis(now.as_micros() / 1_000));
     html! {
         <label class="lesson-time">
             { label }

@@ -56,7 +56,6 @@ pub(crate) fn rank(value: &str) -> u64 {
 impl From<Setting> for Value {
     fn from(setting: Setting) -> Self {
         match setting {
-            Setting::Time(Span::ZERO) => plain("0 ms".to_owned()),
             Setting::Time(span) => plain(exact(span)),
             Setting::Never => plain("never".to_owned()),
             Setting::Table { text, label } => {

@@ -18,6 +18,7 @@ use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::world::Command;
 use replicarium_player::view::embedded::EmbeddedStage;
 use replicarium_player::view::keyboard::FocusKeeper;
+use replicarium_scenario::exact_span;
 use replicarium_session::Session;
 use yew::prelude::*;
 
@@ -288,7 +289,7 @@ impl Challenge {
                 self.own.run.arrive();
                 act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Pick(
                     question,
-                    ask::moment_answer(self.own.run.clock()),
+                    exact_span(self.own.run.clock()),
                 ))));
             }
             Message::See(question, at) => {

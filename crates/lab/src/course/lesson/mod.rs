@@ -11,6 +11,7 @@ use replicarium_player::next_step;
 use replicarium_player::related::Related;
 use replicarium_player::view::embedded::EmbeddedStage;
 use replicarium_player::view::keyboard::FocusKeeper;
+use replicarium_scenario::exact_span;
 use replicarium_table::view::caption;
 use yew::prelude::*;
 
@@ -226,7 +227,7 @@ impl Lesson {
             Message::PickNow(question) => {
                 act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Pick(
                     question,
-                    ask::moment_answer(playback.run.clock()),
+                    exact_span(playback.run.clock()),
                 ))));
             }
             Message::See(question, at) => {

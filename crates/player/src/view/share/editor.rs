@@ -200,10 +200,7 @@ fn typed(event: &InputEvent) -> String {
 }
 
 fn rounded(at: Span) -> String {
-    match at.as_micros() / 1_000 {
-        0 => "0 s".to_owned(),
-        millis => shown(Span::from_millis(millis)),
-    }
+    shown(Span::from_millis(at.as_micros() / 1_000))
 }
 
 impl Editor {
