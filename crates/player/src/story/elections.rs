@@ -61,7 +61,9 @@ impl Elections {
                     self.facts.retain(|(other, _)| *other != server);
                     self.facts.push((server, event.clone()));
                 }
-                let is_first = is_news && !self.labels.contains(&fact.label());
+                // An achievement outdates the one before, so a repeated one is news too.
+                let is_repeated = fact.importance() != Importance::Good && self.labels.contains(&fact.label());
+                let is_first = is_news && !is_repeated;
                 self.labels.extend(is_first.then(|| fact.label()));
                 is_first.then(|| Beat::Other(event.clone()))
             }

@@ -70,6 +70,15 @@ fn a_leadership_transfer_is_not_a_timeout() {
 }
 
 #[test]
+fn the_last_caption_about_the_voters_names_the_present_ones() {
+    let text = "version = 2\nuntil = '4 s'\ncluster.servers = 5\nprotocol.name = 'raft'
+                files = [{ name = 'a.txt', text = 'a' }]
+                at = [{ time = '1 s', kill = 'S1' }, { time = '2 s', restart = 'S1' }]";
+    let visit = watched(Scenario::parse("back.toml", text).unwrap());
+    assert_says(&visit, "voters: S1, S2, S3, S4, S5", "no majority");
+}
+
+#[test]
 fn an_operation_that_lacks_shards_says_so() {
     for (action, expected) in [(Action::Read, "The read of photo.svg fails: "), (Action::Write, "write of photo.svg")] {
         let mut visit = with_six_shards();
