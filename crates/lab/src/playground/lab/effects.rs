@@ -88,7 +88,11 @@ impl Lab {
             Some(View::Stage) => false,
             Some(View::SpaceTime) | None => match self.course.opened() {
                 Some(opened) => opened.exercise.plan.details.shows_table,
-                None => !self.story.is_authored() || !needs_stage(self.runs.session()),
+                None => {
+                    let session = self.runs.session();
+                    let has_own_view = self.story.is_authored() || session.presentation().view.is_some();
+                    !has_own_view || !needs_stage(session)
+                }
             },
         };
         self.cluster.prefer_table(is_table);

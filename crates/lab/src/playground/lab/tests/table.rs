@@ -27,6 +27,16 @@ fn the_lab_opens_on_the_table_unless_the_topology_is_the_subject() {
 }
 
 #[test]
+fn a_saved_demo_opens_in_its_view() {
+    for (name, view) in [("stage", View::Stage), ("table", View::Table)] {
+        let text = format!("version = 2\nview = '{name}'\nstep = [{{ text = 'Look', time = '0 s' }}]");
+        let scenario = replicarium_scenario::Scenario::parse("demo.toml", &text).unwrap();
+        let lab = Lab::with_session(replicarium_session::Session::new(&scenario.into(), 61));
+        assert_eq!(lab.current_view(), view);
+    }
+}
+
+#[test]
 fn a_challenge_keeps_its_picture_in_the_lab() {
     for (id, view) in [("lose-an-ok", View::Table), ("stop-all-writes", View::Stage)] {
         let mut lab = Lab::with_scenario("at-work");
