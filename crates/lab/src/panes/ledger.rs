@@ -152,14 +152,13 @@ fn tally(row: &LedgerRow) -> String {
     if parts.is_empty() { "not stored".to_owned() } else { parts.join(", ") }
 }
 
-/// Whether the file is intact and whether it is reachable; nothing if it is both.
+/// Whether a file that no client can reach is intact.
 fn condition(row: &LedgerRow) -> &'static str {
     match (row.verdict.is_intact(), row.is_reachable) {
-        (true, true) => "",
+        (_, true) => "",
         // A new file's group has no primary for a moment, and nothing is acknowledged yet.
         _ if row.verdict == Verdict::Pending => "",
         (true, false) => " · intact, but unreachable",
-        (false, true) => " · reachable, but not intact",
         (false, false) => " · neither intact nor reachable",
     }
 }
