@@ -116,6 +116,14 @@ test("each guide shows its question and its whole table on a phone, also in land
   }
 });
 
+test("a story shows its caption, its stage and its buttons together on a phone in landscape", async () => {
+  const page = await visit(`${site.origin}/#/example/raft-election`, { ...LANDSCAPE, hasTouch: true });
+  await page.locator("#front .story-controls").waitFor();
+  const hiddenPixels = await page.locator("html, #front .player").evaluateAll((boxes) => boxes.map((box) => box.scrollHeight - box.clientHeight));
+  assert.deepEqual(hiddenPixels, [0, 0]);
+  await close(page);
+});
+
 test("the second click of a double click reaches no other control", async () => {
   const page = await open(LAPTOP);
   await page.getByTestId("button-S1").dblclick({ delay: 30 });
