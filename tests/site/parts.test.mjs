@@ -81,6 +81,25 @@ test("the front page plays without any part, and a click waits visibly for its o
   await page.context().close();
 });
 
+test("the message about the guide's failed download covers neither the table nor the caption", options, async () => {
+  const site = await gatedSite();
+  site.answerWith(503);
+  const page = await visit(site.origin);
+  await page.getByTestId("button-S1").click();
+  const front = page.locator("#front");
+  const message = front.getByRole("alert");
+  for (const label of [/^Undo, and save it/, /^Copy it to S2/, /^Kill S1 again/]) {
+    await front.getByTestId("offer").filter({ hasText: label }).click();
+  }
+  await message.waitFor();
+  const box = await front.locator(".awaited").boundingBox();
+  for (const other of [front.locator(".table"), front.getByTestId("caption")]) {
+    const { y, height } = await other.boundingBox();
+    assert.ok(box.y + box.height <= y || y + height <= box.y);
+  }
+  await page.context().close();
+});
+
 test("Share needs only its own part to export the run", options, async () => {
   const site = await gatedSite();
   const page = await visit(site.origin);

@@ -85,6 +85,35 @@ test("a released SCORM record of version 2 keeps its finished lesson and its sco
   await page.context().close();
 });
 
+/** Runs in the page: the two backups inside a learning platform, in version 1 of their databases. */
+async function fillBackups({ copy, drafts }) {
+  const create = (name, fill) => new Promise((resolve) => {
+    const request = indexedDB.open(name, 1);
+    request.onupgradeneeded = () => fill(request.result);
+    request.onsuccess = () => resolve(request.result.close());
+  });
+  await create("replicarium-platform-records", (database) => {
+    const store = database.createObjectStore("copies", { keyPath: "id", autoIncrement: true });
+    store.createIndex("owner", "owner");
+    store.add(copy);
+  });
+  await create("replicarium-workshop-drafts", (database) => {
+    const store = database.createObjectStore("drafts", { keyPath: "key" });
+    Object.entries(drafts).forEach(([key, text]) => store.add({ key, text }));
+  });
+}
+
+test("the browser's backups of version 1 restore a record that the platform lost, and a draft that it cleared", async () => {
+  const page = await visit(`${origin}/school`);
+  const values = { "cmi.core.student_id": "1001", "cmi.core.lesson_location": "replicarium-7" };
+  const copy = { owner: ["1001", "replicarium-7"], text: fixture("3faa378b/storage.json").suspendData };
+  await page.evaluate(fillBackups, { copy, drafts: released.drafts });
+  await launch(page, "scorm.html?exercises=waiting-for-some", values);
+  await until(() => page.evaluate(() => window.reported["cmi.core.score.raw"] === "100"), "the score is reported");
+  await says(editorOf(await launch(page, `scorm.html?exercises=${TASK}`, values)), /written in SCORM/);
+  await page.context().close();
+});
+
 /** Runs in the page: the keys of a database's records. */
 async function recordIds(name) {
   const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
