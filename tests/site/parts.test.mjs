@@ -62,10 +62,11 @@ test("the front page plays without any part, and a click waits visibly for its o
   const page = await visit(site.origin);
   await page.locator("#front").getByTestId("server-S1").waitFor();
   assert.deepEqual(site.named(), []);
+  // A browser opens six connections, so the server may not see these while it holds the shared chunks.
+  const prefetched = [/split_guide/, /split_tasks/].map((part) => page.waitForRequest(part));
   await page.getByTestId("button-S1").click();
   await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
-  await until(() => site.named().includes("guide"), "the guide's later steps are prefetched");
-  await until(() => site.named().includes("tasks"), "what a backup needs is prefetched");
+  await Promise.all(prefetched);
 
   await navigate(page, "examples");
   await page.getByTestId("loading").getByRole("progressbar").waitFor();
