@@ -32,8 +32,8 @@ use crate::act::Act;
 use crate::act::course::ExerciseAct;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
+use crate::course::CourseAct;
 use crate::course::opened::Opened;
-use crate::course::{CourseAct, ask};
 use crate::labels::{self, Shared};
 
 #[derive(Clone, PartialEq, Properties)]

@@ -21,7 +21,7 @@ use crate::act::course::ExerciseAct;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
 use crate::course::opened::{JUST_AFTER, Opened, Step};
-use crate::course::{CourseAct, ask, next_exercise_label, slider};
+use crate::course::{CourseAct, next_exercise_label, slider};
 use crate::markdown::{markdown, plain};
 
 const CHOSEN_MOVE: &str = ".lesson-moves .chosen";

@@ -83,16 +83,14 @@ impl Lab {
     }
 
     fn choose_view(&mut self) {
+        let session = self.runs.session();
+        let has_own_view = self.story.is_authored() || session.presentation().view.is_some();
         let is_table = match self.linked_view {
             Some(View::Table) => true,
             Some(View::Stage) => false,
             Some(View::SpaceTime) | None => match self.course.opened() {
                 Some(opened) => opened.exercise.plan.details.shows_table,
-                None => {
-                    let session = self.runs.session();
-                    let has_own_view = self.story.is_authored() || session.presentation().view.is_some();
-                    !has_own_view || !needs_stage(session)
-                }
+                None => !has_own_view || !needs_stage(session),
             },
         };
         self.cluster.prefer_table(is_table);
